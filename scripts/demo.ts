@@ -15,6 +15,7 @@ import { deletionRoutes } from '../node/features/deletions/routes.ts'
 import { ingressRoutes } from '../node/features/ingress/routes.ts'
 import { meshRoutes } from '../node/features/mesh/routes.ts'
 import { pathsFeature } from '../node/features/paths/feature.ts'
+import { shardRoutes } from '../node/features/shards/routes.ts'
 import { whatIfRoutes } from '../node/features/what-if/routes.ts'
 import { route } from '../node/http/route.ts'
 import { commandLine, wholeNumber } from './command-line.ts'
@@ -86,6 +87,7 @@ const api = createApi(backend, {
     ...pathsFeature({ backend, view: () => backend.view(), network: noLinks }, async () => [])
       .routes!,
     ...adviceRoutes(backend),
+    ...shardRoutes(backend),
     ...whatIfRoutes(backend),
     ...ingressRoutes(backend, undefined, async (source) => ingressObjects(source)),
   ],

@@ -56,6 +56,10 @@ export function createBackend(init: BackendInit): Backend {
     view: init.view,
     interests: new Interests({ view: init.view, tell: (event) => driver.tell(event) }),
     async request(command, headers = {}) {
+      // The same spec again restarts a job whose instances fail.
+      const job = command.type === 'submit-job' && (command.spec as { id?: unknown } | null)?.id
+      if (typeof job === 'string' && !backend.interests.knows({ job }))
+        await backend.interests.load([{ job }])
       const reply = await features().exporters.trace(
         command,
         headers,

@@ -14,6 +14,7 @@ import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
 import { quorumWrite, writeOptions } from './consistency.ts'
 import { findJob, nodeNames } from './find.ts'
+import { withDetails } from './read-scopes.ts'
 import { anyText, memberId, reasonSchema, toWritten, whole, writtenShape } from './shapes.ts'
 import { prefixOf } from './whole-cluster.ts'
 
@@ -70,12 +71,17 @@ export function deploymentRoutes(backend: Backend): Route[] {
           itemsOf: (id) => view.deployments(id).slice(0, 1),
           keyOf: ({ job }) => [job],
         }
-        return lazyPage(newest, query, (each) => shownDeployment(each, nameOf))
+        return withDetails(
+          backend,
+          () => lazyPage(newest, query, (each) => shownDeployment(each, nameOf)),
+          ({ job, state }) => (state === 'running' ? job : undefined),
+        )
       },
     }),
     route({
       method: 'GET',
       path: '/v1/jobs/:id/deployments',
+      reads: 'job',
       need: { role: 'read', subject: 'name' },
       summary: 'List the recent rolling updates of a service, newest first',
       answers: { 200: { shape: listOf(deploymentShape) }, ...problemAnswers(404) },

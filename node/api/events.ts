@@ -15,6 +15,7 @@ import { seesEvent } from './auth/visible.ts'
 import type { AgentEvent, Backend } from './backend.ts'
 import { EventFeed, type PublicEvent } from './cluster/event-feed.ts'
 import { findNode, isPartOf, nodeName } from './find.ts'
+import { holdDuring } from './read-scopes.ts'
 import { anyText, whole } from './shapes.ts'
 
 const eventTypes: { readonly [type in Notification['type']]: true } = {
@@ -111,6 +112,12 @@ export function eventRoutes(backend: Backend, feed: EventFeed): Route[] {
           (job === undefined || isOfJob(event, job)) &&
           (nodeId === undefined || event.nodeId === nodeId) &&
           (type === undefined || event.type === type)
+        if (follow && (type === undefined || type === 'allocation-changed'))
+          holdDuring(
+            reply,
+            backend,
+            job === undefined || job.endsWith('/') ? { prefix: job ?? '' } : { job },
+          )
         beginEvents(reply)
         const follower = { response: reply.raw, wants }
         reply.raw.write('retry: 2000\n\n')

@@ -21,6 +21,7 @@ import { scheduleSchema } from './batches.ts'
 import { quorumRead, readByQuorum } from './consistency.ts'
 import { deploymentSchema } from './deployments.ts'
 import { findJob, findNode, nodeNames, noJob } from './find.ts'
+import { detailsMs, withDetails } from './read-scopes.ts'
 import {
   anyText,
   measured,
@@ -214,11 +215,17 @@ export function jobRoutes(backend: Backend): Route[] {
       summary: 'List jobs',
       query: listQuery,
       answers: { 200: { shape: listOf(listedJobShape) } },
-      handle({ query, request }) {
+      async handle({ query, request }) {
         const view = viewFor(backend, request)
         const nameOf = nodeNames(view)
         const present = query.brief ? shownJob : toJob
-        return lazyPage(selectJobs(view, query), query, (job) => present(job, nameOf))
+        if (query.node !== undefined)
+          await backend.interests.require({ member: findNode(view, query.node).id })
+        return await withDetails(
+          backend,
+          () => lazyPage(selectJobs(view, query), query, (job) => present(job, nameOf)),
+          ({ id, count, live, proven }) => (proven === count && live === count ? undefined : id),
+        )
       },
     }),
     route({
@@ -231,6 +238,7 @@ export function jobRoutes(backend: Backend): Route[] {
       answers: { 200: { shape: jobShape }, ...problemAnswers(404, 503) },
       async handle({ params, query, reply }) {
         if (query.quorum) await readByQuorum(backend, kinds.spec.key(params.id!))
+        await backend.interests.load([{ job: params.id! }], detailsMs)
         const view = backend.view()
         const job = findJob(view, params.id!)
         reply.header('etag', `"${job.revision}"`)
@@ -240,6 +248,7 @@ export function jobRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/allocations',
+      reads: 'job',
       need: { role: 'read', subject: 'name' },
       summary: 'List the allocations of a job, including recently ended ones',
       query: { ...paging, ...stateFilter, node: name('Only those on this node.') },
@@ -285,6 +294,7 @@ function explainingRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/why',
+      reads: 'job',
       need: { role: 'read', subject: 'name' },
       summary:
         'Explain where each instance runs or why it is pending, with the score of each candidate node',

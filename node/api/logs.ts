@@ -53,6 +53,7 @@ export function logRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/jobs/:id/logs',
+      reads: 'job',
       need: { role: 'read', subject: 'name' },
       summary: 'Get the logs of all instances of a job, ordered by time',
       query: { ...query, slot: wholeNumber(0, 999_999_999, 'Only the instance with this index.') },

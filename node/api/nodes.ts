@@ -160,7 +160,12 @@ export function nodeRoutes(backend: Backend): Route[] {
       forTasks: true,
       summary: 'Get a node by its id, its name, or a unique part of its id',
       answers: { 200: { shape: nodeShape }, ...problemAnswers(404) },
-      handle: ({ params }) => present(findNode(backend.view(), params.id!)),
+      async handle({ params }) {
+        const { id, draining } = findNode(backend.view(), params.id!)
+        // A client takes a count of 0 for the end of the drain.
+        if (draining) await backend.interests.require({ member: id })
+        return present(findNode(backend.view(), id))
+      },
     }),
     route({
       method: 'GET',

@@ -138,12 +138,14 @@ export function planRoutes(backend: Backend): Route[] {
     route({
       ...common,
       path: '/v1/jobs/:id/plan',
+      reads: 'job',
       summary: 'Show what submitting this job would change (dry run)',
       handle: ({ params, body, request }) => plan(specOf(params.id!, body), request),
     }),
     route({
       ...common,
       path: '/v1/plan',
+      reads: 'job',
       summary: 'Dry run for a job file that contains its id',
       handle: ({ body, request }) => plan(body, request),
     }),

@@ -245,6 +245,10 @@ async function liveUsers(view: ClusterView, secret: string): Promise<JobView[]> 
 
 function runningUsers(view: ClusterView, secret: string): Set<string> {
   const runs = (job: string): boolean =>
-    view.allocations({ job }).some(({ state, body }) => state === 'running' && body.reason === null)
+    view.knowledgeOf(job) === 'unknown'
+      ? view.job(job)!.running > 0
+      : view
+          .allocations({ job })
+          .some(({ state, body }) => state === 'running' && body.reason === null)
   return new Set(usersIn(view)(secret).filter(runs))
 }

@@ -65,6 +65,7 @@ import { warnOfMinority } from './minority.ts'
 import { nodeChangeRoutes, nodeRoutes } from './nodes.ts'
 import { pastJobRoutes } from './past-jobs.ts'
 import { planRoutes } from './plan.ts'
+import { loadScopes, loadTokenHolders } from './read-scopes.ts'
 import { awaitReadTokens } from './read-token.ts'
 import { secretRoutes } from './secrets.ts'
 import { serviceRoutes } from './services.ts'
@@ -152,12 +153,15 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   let isClosing = false
   const addHooks = (router: FastifyInstance): FastifyInstance => {
     refuseWhenClosing(router, () => isClosing)
+    loadTokenHolders(router, backend)
     router.addHook('onRequest', (request, reply, done) => {
       if (peers.has(request.raw.socket as Duplex)) gate.admitAgent(request)
       else gate.admit(request, reply)
       done()
     })
-    router.addHook('preHandler', (request) => gate.admitSubject(request))
+    router.addHook('preHandler', (request, reply) =>
+      loadScopes(backend, request, reply, () => gate.admitSubject(request)),
+    )
     router.addHook('onRequest', (request, reply, done) => {
       if ((request.routeOptions.config as RouteConfig).endless) remember(reply.raw, following)
       done()
@@ -408,7 +412,7 @@ function register(app: FastifyInstance, of: Route): void {
     method: of.method,
     url: of.path,
     exposeHeadRoute: of.method === 'GET' && !endless,
-    config: { ...access, endless, upload, body, isReplicated: 'w' in parameters },
+    config: { ...access, endless, upload, body, reads: of.reads, isReplicated: 'w' in parameters },
     handler(request, reply) {
       const params = request.params as { [name: string]: string }
       if (Object.values(params).includes('')) return reply.callNotFound()

@@ -17,6 +17,7 @@ export function snapshotRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/snapshot',
+      reads: 'all',
       need: { role: 'admin', subject: 'cluster' },
       isAudited: true,
       summary: 'Get the whole state: nodes, jobs with their history, allocations and all records',

@@ -86,6 +86,7 @@ export const verbFiles: readonly VerbFile[] = [
   { verbs: ['alerts'], load: async () => (await import('./alerts.ts')).addAlerts },
   { verbs: ['deletions'], load: async () => (await import('./deletions.ts')).addDeletions },
   { verbs: ['conflicts'], load: async () => (await import('./conflicts.ts')).addConflicts },
+  { verbs: ['shards'], load: async () => (await import('./shards.ts')).addShards },
   { verbs: ['isolate'], load: async () => (await import('./isolate.ts')).addIsolate },
   {
     verbs: ['quotas', 'preemption'],

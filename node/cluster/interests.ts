@@ -2,13 +2,12 @@
  * With shards, the view has only some allocations. A reader of other nodes' allocations declares here which it needs,
  * and the node subscribes to their jobs. Without shards each call returns at once.
  */
-import type { JobId } from '../../protocol/base/id.ts'
+import type { JobId, MemberId } from '../../protocol/base/id.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { Scope, ShardViews } from '../../protocol/contract/shards.ts'
 import { Controller } from '../base/controller/controller.ts'
 import { sleep } from '../base/controller/sleep.ts'
 import { systemTimers, type Timers } from '../base/controller/timers.ts'
-import { named } from '../base/named.ts'
 import { RequestProblem } from '../http/problem.ts'
 
 export interface InterestsInit {
@@ -48,25 +47,21 @@ export class Interests {
 
   /** Subscribes for a few minutes. Returns false while a job of the scopes is unknown. */
   knows(...scopes: readonly Scope[]): boolean {
-    return this.#unknown(this.#subscribe(scopes)).length === 0
+    return this.#unknown(this.#subscribe(scopes)).length + this.#unlisted(scopes).length === 0
   }
 
-  /** Like `knows`, but waits. Resolves with the jobs that are still unknown after that time. */
-  async load(scopes: readonly Scope[], waitMs = requireMs): Promise<JobId[]> {
-    const jobs = this.#subscribe(scopes)
+  /** Like `knows`, but waits. Resolves with the jobs and nodes that are still unknown after that time. */
+  async load(scopes: readonly Scope[], waitMs = requireMs): Promise<string[]> {
     const endsAt = this.#timers.now() + waitMs
-    for (let pollMs = 5; ; pollMs = Math.min(2 * pollMs, pollMaxMs)) {
-      const unknown = this.#unknown(jobs)
-      if (unknown.length === 0 || this.#timers.now() >= endsAt) return unknown
-      await sleep(this.#timers, pollMs)
-    }
+    const hosts = await this.#untilNone(() => this.#unlisted(scopes), endsAt)
+    const jobs = this.#subscribe(scopes)
+    return [...hosts, ...(await this.#untilNone(() => this.#unknown(jobs), endsAt))]
   }
 
-  /** Like `load`, but rejects with a problem of status 503 if a job stays unknown. */
+  /** Like `load`, but rejects with status 503. The problem names no job, because the caller may not see all. */
   async require(...scopes: readonly Scope[]): Promise<void> {
-    const unknown = await this.load(scopes)
-    if (unknown.length === 0) return
-    const detail = `this node has not received the allocations of ${named(unknown)} yet: try again`
+    if ((await this.load(scopes)).length === 0) return
+    const detail = 'this node has not received the allocations from their holders yet: try again'
     throw new RequestProblem('not-ready', detail)
   }
 
@@ -99,5 +94,18 @@ export class Interests {
 
   #unknown(jobs: readonly JobId[]): JobId[] {
     return jobs.filter((job) => this.#init.view().knowledgeOf(job) === 'unknown')
+  }
+
+  #unlisted(scopes: readonly Scope[]): MemberId[] {
+    const hosts = scopes.flatMap((scope) => ('member' in scope ? scope.member : []))
+    return hosts.filter((host) => this.#init.view().owesList(host))
+  }
+
+  async #untilNone(missing: () => string[], endsAt: number): Promise<string[]> {
+    for (let pollMs = 5; ; pollMs = Math.min(2 * pollMs, pollMaxMs)) {
+      const left = missing()
+      if (left.length === 0 || this.#timers.now() >= endsAt) return left
+      await sleep(this.#timers, pollMs)
+    }
   }
 }

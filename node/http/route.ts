@@ -75,6 +75,11 @@ export type RouteOf<P extends ParametersOf> = Permission & {
   readonly forTasks?: boolean
   /** The answer may take for ever, so there is no HEAD request, and an agent that ends does not wait for it. */
   readonly endless?: boolean
+  /**
+   * The allocations of other nodes that it reads: those of the job in its path or body, those that `?job`, `?node` or
+   * `?folder` select, or all. With shards they are loaded first, or the answer is 503.
+   */
+  readonly reads?: 'job' | 'filtered' | 'all'
   /** Returns the body. The status is 200 unless the handler has set another one. */
   handle(call: Call<P>): unknown
 }

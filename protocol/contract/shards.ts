@@ -23,6 +23,12 @@ export interface ShardsView {
 
 export interface ShardViews {
   shards(): ShardsView
+  /** False if the cluster has never had shards. */
+  mayHaveShards(): boolean
+  /** Whether the node may have allocations from before its drain or cordon that it has not listed yet. */
+  owesList(host: MemberId): boolean
+  /** Whether the node owes a list, or lists an allocation that has not ended. It may be lost. */
+  mayRunSharded(host: MemberId): boolean
   /** The nodes that have all allocations of the job, its steward first. Undefined if every node has them. */
   holdersOf(job: JobId): readonly MemberId[] | undefined
   /** Whether shards keep allocations of the job from this view. The event `jobs-wanted` makes it complete. */

@@ -256,7 +256,7 @@ export class Placement {
     for (const id of this.strictSlots.onRecordsChanged(keys, now)) this.host.allocations.touch(id)
     this.#contention.onRecordsChanged(keys, now)
     this.#moves.touch()
-    this.#tellNews(keys, change, out)
+    this.#tellNews(keys, change, now, out)
     if (isEmpty(change)) return change
     this.#noteStrangers(change)
     this.#tellWaiting(change, out)
@@ -403,7 +403,7 @@ export class Placement {
     return { to: slotSearch.destinationOf(slot, { member: this.#self }, avoids) }
   }
 
-  #tellNews(keys: readonly string[], change: InventoryChange, out: EffectSink): void {
+  #tellNews(keys: readonly string[], change: InventoryChange, now: Millis, out: EffectSink): void {
     const since = this.#newsSince
     if (since === undefined) return
     const context = this.#context
@@ -412,7 +412,7 @@ export class Placement {
       for (const notification of news) out.push({ type: 'notify', notification })
     }
     if (!isEmpty(change)) {
-      const sources = { context, inventory, since }
+      const sources = { context, inventory, since, time: context.medianTime(now) }
       const others = change.members.filter((member) => member !== this.#self)
       tell(notificationsOf(change, sources))
       tell(conditionNotifications(change, inventory, sources))

@@ -3,6 +3,7 @@ import {
   type AllocationBody,
   isBackingOff,
   isComingUp,
+  isEnded,
   isLive,
   isProven,
   troubleOf,
@@ -15,12 +16,13 @@ export const instanceFlags = {
   healthy: 8,
   proven: 16,
   troubled: 32,
+  stopping: 64,
 } as const
 
 export type InstanceFlag = keyof typeof instanceFlags
 
 export function flagsOf(body: AllocationBody): number {
-  if (!isLive(body.state)) return 0
+  if (!isLive(body.state)) return isEnded(body.state) ? 0 : instanceFlags.stopping
   const { live, begun, running, healthy, proven, troubled } = instanceFlags
   let flags: number = live
   if (body.state === 'running') flags |= isBackingOff(body) ? begun : begun | running

@@ -24,6 +24,8 @@ export interface OwnListInit {
   readonly placement: Placement
   /** `wasSharded` decides where the job is gone. */
   isSharded(body: AllocationBody, wasSharded: boolean): boolean
+  /** Others wait for a new list, even if it is the same. */
+  isOwed(): boolean
 }
 
 export class OwnList {
@@ -53,6 +55,10 @@ export class OwnList {
     const pacedMs = Math.floor((1000 * placement.inventory.nodeCount) / limits.listsPerSecond)
     const intervalMs = Math.max(intervalMinMs, pacedMs)
     this.#listAt = now + Math.floor(intervalMs / 2) + (hashText(replica.self) % intervalMs)
+  }
+
+  onNodeChanged(now: Millis): void {
+    if (this.#init.isOwed()) this.#listAt = now
   }
 
   onPolicyChanged(now: Millis): void {
@@ -100,7 +106,8 @@ export class OwnList {
     const body = keptBody(keys, (key) => replica.get(key))
     const key = kinds.kept.key(replica.self)
     const listed = kinds.kept.read(replica.value(key) ?? null)
-    if (!this.#mustWrite && isSameContent(versionsIn(listed), versionsIn(body))) return
+    const isNeeded = this.#mustWrite || this.#init.isOwed()
+    if (!isNeeded && isSameContent(versionsIn(listed), versionsIn(body))) return
     this.#mustWrite = false
     replica.writeOwn(key, body as unknown as Value, now, true)
   }

@@ -86,7 +86,11 @@ export class Shards implements ShardFacts {
         isLost: (host) => this.isLost(host),
         onKnowledgeChanged: (job) => this.#tellReaders([job]),
       }),
-      own: new OwnList({ ...this.#init, isSharded: (body, was) => this.#isInShard(body, was) }),
+      own: new OwnList({
+        ...this.#init,
+        isSharded: (body, was) => this.#isInShard(body, was),
+        isOwed: () => this.owesList(this.#init.replica.self),
+      }),
       reports: new CapacityReports(),
     }
     return this.#parts
@@ -118,6 +122,13 @@ export class Shards implements ShardFacts {
 
   knowledgeOf(job: JobId, now: Millis): Knowledge {
     return this.hasShard(job) ? this.exchange!.knowledgeOf(job, now) : 'complete'
+  }
+
+  owesList(host: MemberId): boolean {
+    const { replica, isPresent } = this.#init
+    if (!this.isOn || !isPresent(host)) return false
+    const stampOf = (key: string): number => replica.get(key)?.stamp ?? 0
+    return stampOf(kinds.drain.key(host)) > stampOf(kinds.kept.key(host))
   }
 
   /** A host whose agent restarts still runs its tasks. */
@@ -171,6 +182,7 @@ export class Shards implements ShardFacts {
     if (this.#wasOn !== this.isOn || this.#concernsOwnJob(change))
       this.#parts.own.onPolicyChanged(now)
     this.#wasOn = this.isOn
+    if (change.members.includes(replica.self)) this.#parts.own.onNodeChanged(now)
     if (this.#wasOn && change.recounted.includes(replica.self)) this.#onOwnLoadChanged(now)
   }
 

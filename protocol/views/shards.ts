@@ -26,6 +26,13 @@ export function viewShards(sources: Sources): ShardViews {
   const { shards, now } = sources
   return {
     shards: () => shards.status,
+    mayHaveShards: () => shards.isInUse,
+    owesList: (host) => shards.owesList(host),
+    mayRunSharded: (host) => {
+      if (!shards.isInUse) return false
+      const { flags = [] } = shards.use().lists.of(host).sharded ?? {}
+      return shards.owesList(host) || flags.some((each) => each !== 0)
+    },
     holdersOf: (job) => (shards.hasShard(job) ? shards.holdersOf(job) : undefined),
     knowledgeOf: (job) => shards.knowledgeOf(job, now()),
     shardedJobs: (scope) =>
@@ -72,13 +79,13 @@ export function summaryOf(job: Job, { shards, placement, now }: Sources): JobSum
     if (!isSharded) note(member, body.slot, flagsOf(body))
   const slots = [...bySlot.values()]
   const troubled = countWith(slots, 'troubled')
-  const isUpOrFailing = instanceFlags.healthy | instanceFlags.troubled
+  const { live, healthy, troubled: failing } = instanceFlags
   return {
     live: countWith(slots, 'live'),
     begun: countWith(slots, 'begun'),
     running: countWith(slots, 'running'),
     healthy: countWith(slots, 'healthy'),
-    comingUp: slots.filter((flags) => flags !== 0 && (flags & isUpOrFailing) === 0).length,
+    comingUp: slots.filter((flags) => (flags & (live | healthy | failing)) === live).length,
     // Lists have no versions.
     proven: isNotedAsProven(job) && !job.proven?.isPartial ? countWith(slots, 'proven') : 0,
     troubled,

@@ -87,7 +87,7 @@ function startAll(
   first: Machine,
   { snapshot, starts }: Lives,
 ): void {
-  const { records } = snapshot
+  const records = snapshot.records.filter((record) => !isOfShards(record))
   const writes = [...memberWrites(present, { snapshot, starts }), ...records.map(writeOf)]
   const teller = present.find((machine) => machine !== first)
   const init = first.cores.initWith([...writes, epochWrite(starts.get(first.id) ?? 0)])
@@ -102,6 +102,12 @@ function startAll(
     machine.disk.restore(journal)
     machine.start([], template)
   }
+}
+
+/** A snapshot has all allocations, and so has each restored member. */
+function isOfShards({ key, body }: SnapshotRecord): boolean {
+  if (kinds.shards.isKindOf(key)) return true
+  return kinds.kept.isKindOf(key) && kinds.kept.read(body as Value)?.sharded !== undefined
 }
 
 /** The member records of a journal. Members that are present begin another life, and all others know that already. */

@@ -47,7 +47,7 @@ class Cluster extends Simulator {
   }
 
   holders(job = 'web') {
-    return this.machinesOf(this.up()[0].core.parts.shards.holdersOf(job))
+    return this.machinesOf(this.up()[0].core.view().holdersOf(job))
   }
 
   /** The nodes that have allocations of other nodes. */
@@ -88,6 +88,7 @@ shards('holders are in different racks, and in each site', () => {
   const labels = (index) => ({ site: index === 7 ? 'edge' : 'main', rack: `r${index % 2}` })
   const cluster = new Cluster({ holders: 3, labels })
   for (let i = 0; i < 20; i++) {
+    cluster.submit({ id: `job-${i}`, count: 0 }, 0)
     const places = cluster.holders(`job-${i}`).map(({ labels }) => `${labels.site} ${labels.rack}`)
     assert.equal(places.sort(), ['edge r1', 'main r0', 'main r1'])
   }
@@ -127,6 +128,7 @@ shards('a steward that cannot get the records starts nothing twice, and says so'
 
 shards('records reach the steward through a holder if the direct link loses them', () => {
   const cluster = new Cluster()
+  cluster.submit({ count: 0 }, 0)
   const [steward, holder] = cluster.holders()
   cluster.isLost = (from, to, { type }) =>
     type === 'shard-sync' && to === steward.id && from !== holder.id

@@ -1,4 +1,5 @@
 /** Finds out whose token a request has. */
+
 import type { JobId } from '../../../protocol/base/id.ts'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { isEnded } from '../../../protocol/records/allocation.ts'
@@ -10,6 +11,7 @@ import {
   isMeantAsAccountToken,
   userOfAccount,
 } from '../../cluster/identity/account-token.ts'
+import type { Interests } from '../../cluster/interests.ts'
 import { isSameToken } from '../../http/auth.ts'
 import { RequestProblem } from '../../http/problem.ts'
 import { digestOf, findAccessToken, idIn, isMeantAsAccessToken } from './access-tokens.ts'
@@ -28,6 +30,8 @@ export interface TokenSources {
   jobOfTask(token: string): JobId | undefined
   /** Without it, a pod's token fails as soon as its node is down. */
   readonly tokenGrace?: Pick<TokenGrace, 'covers'> | undefined
+  /** Without it, the view has all allocations. */
+  readonly interests?: Pick<Interests, 'knows'>
   view(): Pick<ClusterView, 'record' | 'time' | 'allocation'>
 }
 
@@ -100,7 +104,10 @@ function accountOf(
   if (ending !== undefined) throw unauthorized(`this token of ${user} ${ending}`)
   // The pod may still run, and its node may return. Clients retry after a 503, but many give up after a 401.
   if (pod === 'lost')
-    throw new RequestProblem('not-ready', `this token of ${user} is from a node that is down`)
+    throw new RequestProblem(
+      'not-ready',
+      `this token of ${user} is from a node that is down or not known yet`,
+    )
   const grant = { name: user.slice(0, 128), role: 'none', hostAccess: false, user } as const
   const id = claims.parent ?? claims.allocation ?? user
   return { ...grant, kind: 'account', id, folders: claims.folders ?? null, claims }
@@ -110,9 +117,10 @@ function accountOf(
 function podStateOf(
   { allocation }: AccountClaims,
   view: ReturnType<TokenSources['view']>,
-  { tokenGrace }: TokenSources,
+  { tokenGrace, interests }: TokenSources,
 ): PodState {
   if (allocation === undefined) return 'running'
+  if (interests?.knows({ allocation }) === false) return 'lost'
   const pod = view.allocation(allocation)
   return pod?.state === 'lost' && tokenGrace?.covers(pod) ? 'running' : pod?.state
 }

@@ -46,8 +46,8 @@ export interface FailureCounting {
   read(periods?: number): Failures
   /** The periods with failures so far. Unlike `read`, it does not look at the allocations. */
   counted(): Period[]
-  /** Counts the restarts of one allocation now. */
-  lookAt(allocation: AllocationId): void
+  /** A host has reported the failure of a task. */
+  onTaskFailed(allocation: AllocationId, job: JobId): void
   /** Takes all restarts so far as counted, because an earlier run or another agent has counted them. */
   skipPast(): void
   close(): void
@@ -72,7 +72,7 @@ export function countFailures(backend: Pick<Backend, 'view' | 'subscribe'>): Fai
   return {
     skipPast: () => begun()?.skipPast(backend.view()),
     counted: () => counts?.counted() ?? [],
-    lookAt: (allocation) => begun()?.lookAt(allocation, backend.view()),
+    onTaskFailed: (allocation, job) => begun()?.onTaskFailed(allocation, job, backend.view()),
     read(periods): Failures {
       const known = begun()
       follower ??= backend.view().follow()
@@ -111,9 +111,10 @@ export class FailureCounts {
     if (notification.type !== 'allocation-changed') return
     const allocation = view.allocation(notification.allocation)
     this.#advance(at)
-    if (allocation !== undefined) this.#countRestarts(allocation.body)
+    if (allocation !== undefined) this.#countRestarts(allocation.body, view)
     const wasStopped = isPreemption(notification) || notification.cause?.code === 'job-deleted'
-    if (notification.state === 'failed' && !wasStopped) this.#add(notification.job, 1)
+    if (notification.state === 'failed' && !wasStopped && !isSharded(notification.job, view))
+      this.#add(notification.job, 1)
     if (!isLive(notification.state as AllocationBody['state']))
       this.#counted.delete(notification.allocation)
   }
@@ -121,7 +122,7 @@ export class FailureCounts {
   /** Counts the restarts that no event has told of. */
   look(view: ClusterView): void {
     const live = view.allocations().filter(({ state }) => state !== 'lost' && isLive(state))
-    for (const { body } of live) this.#countRestarts(body)
+    for (const { body } of live) this.#countRestarts(body, view)
     const ids = new Set(live.map(({ body }: AllocationView) => body.id))
     for (const id of this.#counted.keys()) if (!ids.has(id)) this.#counted.delete(id)
     this.#advance(view.time())
@@ -135,10 +136,16 @@ export class FailureCounts {
       if (kinds.allocation.isKindOf(key)) this.lookAt(kinds.allocation.idsOf(key)[1], view)
   }
 
+  /** Few nodes see the records of a sharded job, but the archive nodes get all such reports. */
+  onTaskFailed(id: AllocationId, job: JobId, view: ClusterView): void {
+    this.lookAt(id, view)
+    if (isSharded(job, view)) this.#add(job, 1)
+  }
+
   lookAt(id: AllocationId, view: ClusterView): void {
     const body = view.allocation(id)?.body
     this.#advance(view.time())
-    if (body !== undefined && isLive(body.state)) this.#countRestarts(body)
+    if (body !== undefined && isLive(body.state)) this.#countRestarts(body, view)
   }
 
   skipPast(view: ClusterView): void {
@@ -157,13 +164,13 @@ export class FailureCounts {
     return fillPeriods(this.counted(), this.#from, count)
   }
 
-  #countRestarts(body: AllocationBody): void {
+  #countRestarts(body: AllocationBody, view: ClusterView): void {
     const restarts = restartsOf(body.tasks)
     if (restarts === 0) return
     const before = this.#counted.get(body.id)
     this.#counted.set(body.id, restarts)
     const gained = before === undefined ? this.#restartsSinceBegin(body) : restarts - before
-    if (gained > 0) this.#add(body.job, gained)
+    if (gained > 0 && !isSharded(body.job, view)) this.#add(body.job, gained)
   }
 
   /** If an allocation is older than this agent, only the last failure of each task is known to be new. */
@@ -193,6 +200,10 @@ export class FailureCounts {
     this.#failures = 0
     this.#byJob = new Map()
   }
+}
+
+function isSharded(job: JobId, view: ClusterView): boolean {
+  return view.shardedJobs({ job }).length > 0
 }
 
 /** How many periods reach back to that time. The default is a day. */

@@ -11,6 +11,7 @@ const shownKinds: { readonly [kind: string]: string } = {
   serviceRange: 'setting',
   mesh: 'setting',
   preemption: 'setting',
+  shards: 'setting',
   isolation: 'isolated folder',
   networkPolicy: 'network restriction',
   secretValue: 'secret',

@@ -138,6 +138,7 @@ export const commandGroups: readonly CommandGroup[] = [
       rebalance: 'rebalance --plan',
       quotas: 'quotas set shop --limit cpu=8000',
       preemption: 'preemption on',
+      shards: 'shards --holders 3',
       isolate: 'isolate shop --allow monitoring',
       upgrade: 'upgrade 0.3.0 --from ./release --dry-run',
       backup: 'backup cluster.backup',

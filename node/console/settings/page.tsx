@@ -11,6 +11,7 @@ import { versionInWords } from '../nodes/version.ts'
 import { Button } from '../parts/controls.tsx'
 import { Opening, Section } from '../parts/section.tsx'
 import { AddMachines } from './join.tsx'
+import { Shards } from './shards.tsx'
 import { Upgrade } from './upgrade.tsx'
 import './settings.css'
 
@@ -40,6 +41,7 @@ export function SettingsPage() {
         </Section>
         {may('admin everywhere') && <AddMachines />}
         {may('admin everywhere') && <Upgrade />}
+        {may('admin everywhere') && <Shards />}
         <Section title="This agent">
           <dl class="settings">
             {shown.map(({ name, value, help }) => (

@@ -71,6 +71,7 @@ export function adviceRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/advice',
+      reads: 'all',
       need: { role: 'read', subject: 'own' },
       summary: 'Recommend changes for better capacity and resilience',
       answers: { 200: { shape: adviceShape } },
@@ -103,6 +104,7 @@ function applyRoute(backend: Backend): Route {
   return route({
     method: 'POST',
     path: '/v1/jobs/:id/apply-advice',
+    reads: 'job',
     need: { role: 'deploy', subject: 'name' },
     summary: 'Set the CPU and memory of a job to its observed usage. No limit is lowered',
     answers: {

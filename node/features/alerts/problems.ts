@@ -102,8 +102,10 @@ export class Problems {
     const view = this.#sources.view()
     const changes = this.#follower.take()
     for (const id of changes?.jobs ?? view.jobIds()) this.#unwell.add(id)
-    for (const member of changes?.members ?? [])
+    for (const member of changes?.members ?? []) {
       for (const { body } of view.allocations({ member })) this.#unwell.add(body.job)
+      for (const id of view.shardedJobs({ member })) this.#unwell.add(id)
+    }
     return flatMapInSlices([...this.#unwell].sort(), (id) => {
       const unwell = jobAsList(view, id).filter(
         (job) => isUnwell(job) || replacedFailure(view, job),

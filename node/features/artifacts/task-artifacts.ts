@@ -23,6 +23,8 @@ import { ArtifactFailure } from './sources/failure.ts'
 import { fileNameOf, thisMachine } from './sources/sources.ts'
 import { ArtifactStore } from './store.ts'
 
+const resolveMs = 5000
+
 export class TaskArtifacts {
   readonly artifacts: Artifacts
   readonly #store: ArtifactStore
@@ -34,7 +36,10 @@ export class TaskArtifacts {
   constructor(dataDirectory: string, links: AgentLinks, gate: DeletionGate) {
     const [store, cluster] = [new ArtifactStore(dataDirectory), clusterOf(links)]
     this.#store = store
-    const findService = async (name: string) => links.view().service(name)
+    const findService = async (name: string) => {
+      await links.resolver?.resolve(name, resolveMs)
+      return links.view().service(name)
+    }
     this.artifacts = new Artifacts(store, cluster, { ...thisMachine, findService })
     this.#cluster = cluster
     this.#view = () => links.view()

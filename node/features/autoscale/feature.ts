@@ -2,6 +2,7 @@
 import type { Context, Feature } from '../../api/feature.ts'
 import { LoadReporter } from './load-reporter.ts'
 import { autoscaleRoute } from './routes.ts'
+import { answerMs } from './sources.ts'
 import type { Traffic } from './traffic/meters.ts'
 
 export interface AutoscaleFeature extends Feature {
@@ -15,6 +16,7 @@ export function autoscaleFeature(context: Context): AutoscaleFeature {
     view,
     tell,
     logger,
+    loadService: (name) => context.resolver.resolve(name, answerMs),
     stats: backend.stats,
     secret: (name) => secrets.valueOf(name),
   })

@@ -22,6 +22,8 @@ export interface LoadReporterInit {
   readonly stats: ReadStats
   secret(name: string): string
   tell(event: Event): void
+  /** Resolves when the view has the endpoints of the service, or after a time limit. */
+  loadService?(name: string): Promise<unknown>
   readonly logger: Pick<Logger, 'warn'>
 }
 
@@ -126,6 +128,7 @@ export class LoadReporter {
   async #ask(source: Source, polled: Polled, view: ClusterView): Promise<void> {
     polled.dueAt = performance.now() + pollMs
     try {
+      if (source.service !== undefined) await this.#init.loadService?.(source.service)
       const around = { ...this.#init, view: localView(view) }
       polled.reading = { value: thousandths(await readSource(source, around)) }
     } catch (error) {

@@ -10,6 +10,7 @@ import { meshRules } from './rules/mesh.ts'
 import { jobsDown } from './rules/outages.ts'
 import { reachRules } from './rules/reach.ts'
 import { relayRules } from './rules/relays.ts'
+import { shardRules } from './rules/shards.ts'
 import { waitRules } from './rules/waits.ts'
 
 const rules = [
@@ -21,6 +22,7 @@ const rules = [
   ...clusterRules,
   ...jobRules,
   ...expiryRules,
+  ...shardRules,
 ]
 
 /** Nodes that have left on purpose, or were revoked, matter only if a job waits for them. */

@@ -85,6 +85,7 @@ async function examine(
   const nodes = view.nodes()
   const others = byUrgency(view).filter(({ id, state }) => id !== view.self && isPresent(state))
   const tested = view.meshSetting()?.isOn ? paths.gather(true, signal) : undefined
+  const loaded = backend.interests.load([{ prefix: '' }])
   const asked = Promise.all([
     checkUp(backend, settings).then((checkup): [string, Told] => [view.self, { checkup }]),
     ...others
@@ -96,12 +97,15 @@ async function examine(
   const { Overview } = await import('../ingress/overview.ts')
   const overview = new Overview(backend, settings.ingress, await loadRouteSource(backend))
   await overview.prepare()
+  const unknownJobs = await loaded
   const allocations = await allAllocations(view)
   const { diagnose } = await import('./diagnose.ts')
   const findings = diagnose({
     nodes: nodes.map((node) => ({ ...patientOf(node), ...told.get(node.id) })),
     quorum: view.quorum(),
     ...trustFacts((key) => view.record(key), view.time()),
+    shards: view.shards(),
+    unknownJobs,
     isLocked: roster.isLocked,
     jobs: await allJobs(view),
     volumes: view.volumes(),

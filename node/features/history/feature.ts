@@ -112,7 +112,7 @@ class EventHistory implements Feature, HistorySource {
       .then((failure) => {
         if (failure === undefined) return
         this.#recorder.recordFailure(failure)
-        this.#counting?.lookAt(allocation)
+        this.#counting?.onTaskFailed(allocation, String(failure.job))
         // The node may be about to fail, too.
         return this.#archives.send()
       })
@@ -125,7 +125,8 @@ class EventHistory implements Feature, HistorySource {
 
   receive(entry: Entry): void {
     this.#store.add(entry)
-    if (entry.event.type === 'task-failed') this.#counting?.lookAt(String(entry.event.allocation))
+    const { type, allocation, job } = entry.event
+    if (type === 'task-failed') this.#counting?.onTaskFailed(String(allocation), String(job))
   }
 
   async readOwn(filter: Filter): Promise<Part> {
@@ -147,7 +148,7 @@ class EventHistory implements Feature, HistorySource {
     return { ...history, items: history.items.filter((event) => matches(filter, event)) }
   }
 
-  /** Every agent counts the whole cluster, so the highest count of each half hour is the most complete. */
+  /** The archive nodes count the whole cluster, so the highest count of each half hour is the most complete. */
   async failures(periods: number): Promise<Failures> {
     this.#update()
     this.#counting?.read()

@@ -44,6 +44,7 @@ export function hostUsageRoute(
         .map((host) => {
           if (since === undefined) return host
           const jobs = view.allocations({ member: host.nodeId }).map(({ body }) => body.job)
+          jobs.push(...view.shardedJobs({ member: host.nodeId }).filter((id) => view.specs(id)))
           return { ...host, deployments: deploymentMarks(view, jobs, since) }
         })
       return { items: items.sort((a, b) => (a.node < b.node ? -1 : 1)), missing }

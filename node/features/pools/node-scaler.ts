@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/keeper.ts'
-import { type PoolsPlan, planPools } from '../../../protocol/placement/pools/plan.ts'
+import { type PoolsPlan, planPools, scopesOfPlan } from '../../../protocol/placement/pools/plan.ts'
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
 import type { Backend } from '../../api/backend.ts'
@@ -29,7 +29,7 @@ const failureShownMs = 600_000
 const resyncMaxMs = 5000
 
 export interface NodeScalerInit {
-  readonly backend: Pick<Backend, 'self' | 'view' | 'request' | 'ready' | 'sealer'>
+  readonly backend: Pick<Backend, 'interests' | 'self' | 'view' | 'request' | 'ready' | 'sealer'>
   readonly logger: Pick<Logger, 'info' | 'warn'>
   readonly timers: Timers
   readonly runHook?: typeof run
@@ -113,6 +113,7 @@ export class NodeScaler {
     for (const member of absent.filter((id) => removed.has(id))) {
       // It may have outlived its removal, and got work again.
       const isInUse =
+        view.mayRunSharded(member) ||
         view.volumes().some((each) => each.member === member) ||
         view
           .allocations({ member })
@@ -134,11 +135,14 @@ export class NodeScaler {
     const view = this.#init.backend.view()
     const state = JSON.stringify([
       view.digest(),
+      view.revision(),
       view.counts().members,
       Math.floor(view.time() / 60_000),
     ])
-    if (this.#planned?.state !== state)
+    if (this.#planned?.state !== state) {
+      this.#init.backend.interests.knows(...scopesOfPlan(view))
       this.#planned = { state, plan: planPools(view, this.config.pools) }
+    }
     return this.#planned.plan
   }
 

@@ -1,7 +1,7 @@
 /** What the API tells of pools: those of this agent, and what others would do. */
 import { boolean, type Infer, list, object, optional } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { planPools } from '../../../protocol/placement/pools/plan.ts'
+import { planPools, scopesOfPlan } from '../../../protocol/placement/pools/plan.ts'
 import { type Pool, poolsMax } from '../../../protocol/placement/pools/pool.ts'
 import type { Backend } from '../../api/backend.ts'
 import { anyText, whole } from '../../api/shapes.ts'
@@ -68,8 +68,9 @@ export function poolRoutes(backend: Backend, scaler: NodeScaler | undefined): Ro
       summary: 'Dry run for the node pools of a file',
       body: fileShape,
       answers: { 200: { shape }, ...problemAnswers(422) },
-      handle: ({ body }): ShownPools => {
+      handle: async ({ body }): Promise<ShownPools> => {
         const { pools } = checkBody('pools file', fileShape.schema, body ?? {})
+        await backend.interests.require(...scopesOfPlan(backend.view()))
         return { dryRun: true, ...shownPlan(backend.view(), pools), steps: [] }
       },
     }),

@@ -32,6 +32,7 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'POST',
       path: '/v1/rebalance/plan',
+      reads: 'all',
       need: { role: 'read', subject: 'cluster' },
       summary: 'List the moves of a rebalance (dry run)',
       body: { name: 'RebalanceOptions', schema: optionsSchema },

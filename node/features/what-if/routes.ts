@@ -26,6 +26,7 @@ export function whatIfRoutes(backend: Backend): Route[] {
     route({
       method: 'POST',
       path,
+      reads: 'all',
       need: { role: 'read', subject: 'cluster' },
       summary:
         'Predict the effect of changes. JSON lines report progress, and the last one has the result or an error',

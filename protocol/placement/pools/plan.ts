@@ -2,8 +2,10 @@
  * Finds out which machines the slots need that wait for room, and which nodes of pools are empty. The slots are packed
  * into machines that do not exist yet, the largest first, by the rules by which stewards choose nodes.
  */
+
 import type { JobId, MemberId } from '../../base/id.ts'
 import { isPresent } from '../../base/member-state.ts'
+import type { Scope } from '../../contract/shards.ts'
 import type { ClusterView, JobView, NodeView } from '../../contract/view.ts'
 import { isEnded } from '../../records/allocation.ts'
 import { wholeGpu } from '../../records/job/device-amounts.ts'
@@ -60,6 +62,12 @@ interface Growth {
   readonly jobs: Set<JobId>
 }
 
+/** With shards, a plan covers these jobs only after they have been loaded. */
+export function scopesOfPlan(view: ClusterView): Scope[] {
+  const waiting = view.shardedJobs({ prefix: '' }).filter((id) => view.job(id)?.waiting)
+  return waiting.map((job) => ({ job }))
+}
+
 export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan {
   const jobs = view.jobs()
   const systemJobs = jobs.flatMap(({ activeSpec }) =>
@@ -78,6 +86,7 @@ export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan 
   const withVolumes = new Set(view.volumes().map(({ member }) => member))
   const isEmpty = ({ id: member }: NodeView) =>
     !withVolumes.has(member) &&
+    !view.mayRunSharded(member) &&
     view
       .allocations({ member })
       .every(({ body }) => isEnded(body.state) || systemJobs.some(({ id }) => id === body.job))
@@ -103,7 +112,7 @@ function waitingIn(view: ClusterView, jobs: readonly JobView[]): Waiting[] {
   )
   const waiting = [...jobs, ...jobs.flatMap(runsOf)].flatMap(
     ({ id, activeSpec: spec, waiting }) => {
-      if (waiting === 0 || spec.type === 'system') return []
+      if (waiting === 0 || spec.type === 'system' || view.knowledgeOf(id) === 'unknown') return []
       const slots = view
         .why(id, 0)!
         .slots.filter(

@@ -4,6 +4,7 @@
  * Records that were written before this member began are not reported.
  */
 
+import { newsMs } from '../../base/config.ts'
 import { type JobId, type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import type { Notification } from '../../contract/effect.ts'
 import { isSameNews, toldReasonFields } from '../../records/allocation.ts'
@@ -19,6 +20,7 @@ export interface NotificationSources {
   readonly inventory: Pick<Inventory, 'job' | 'allocation'>
   /** When this member began. */
   readonly since: Millis
+  readonly time: Millis
 }
 
 export function notificationsOf(
@@ -104,6 +106,9 @@ function notificationsOfAllocation(
 ): Notification[] {
   // An allocation whose record is gone had ended long before.
   if (now === undefined || !isNews({ author: now.member, stamp: now.stamp }, sources)) return []
+  // A new subscriber or holder gets old records.
+  const isCopy = before === undefined && now.isSharded
+  if (isCopy && millisOf(now.stamp) < sources.time - newsMs) return []
   const { id: allocation, job, state, healthy } = now.body
   if (before !== undefined && isSameNews(before.body, now.body)) return []
   const told = {

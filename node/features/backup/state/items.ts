@@ -9,6 +9,7 @@ import {
   boolean,
   type Infer,
   literal,
+  natural,
   object,
   optional,
   text,
@@ -71,6 +72,7 @@ const itemKinds = {
   networkPolicy: object({ kind: literal('networkPolicy'), name: anyText, policy: anything() }),
   /** Preemption is on. */
   preemption: object({ kind: literal('preemption'), name: literal(wholeCluster) }),
+  shards: object({ kind: literal('shards'), name: literal(wholeCluster), holders: natural }),
   /** The cluster rebalances by itself. */
   rebalancePolicy: object({
     kind: literal('rebalancePolicy'),
@@ -133,6 +135,7 @@ export function itemsOf(view: ClusterView): Item[] {
     .filter(({ spec }) => (spec.labels[frameworkLabel] ?? spec.labels[roleLabel]) === undefined)
     .sort((a, b) => b.activeSpec.priority - a.activeSpec.priority)
   const { quotas, isPreempting } = view.quotas()
+  const { holders } = view.shards()
   const policy = view.rebalancePolicy()
   const cidr = view.nodeBody(view.self)?.serviceCidr
   return [
@@ -142,6 +145,7 @@ export function itemsOf(view: ClusterView): Item[] {
       ({ folder, used, isBorrowing, ...quota }): Item => ({ kind: 'quota', name: folder, quota }),
     ),
     ...(isPreempting ? [{ kind: 'preemption', name: wholeCluster } as const] : []),
+    ...(holders ? [{ kind: 'shards', name: wholeCluster, holders } as const] : []),
     ...(policy ? [{ kind: 'rebalancePolicy', name: theRebalance, policy } as const] : []),
     ...restrictionsIn(view),
     ...view.variables().map(({ name, value }): Item => ({ kind: 'variable', name, value })),
@@ -187,7 +191,12 @@ function versionsOf(
 }
 
 function isWaiting({ id, activeSpec: { after, needs } }: JobSpecs, view: ClusterView): boolean {
-  if ((after ?? needs) === undefined || view.allocations({ job: id }).length > 0) return false
+  if (
+    (after ?? needs) === undefined ||
+    view.allocations({ job: id }).length > 0 ||
+    view.job(id)?.live
+  )
+    return false
   const isOpen = (other: string): boolean => view.job(other)?.state !== 'complete'
   return (after?.jobs.some(isOpen) || needs?.some((other) => !view.specs(other))) ?? false
 }

@@ -73,6 +73,8 @@ function commandFor(item: Recorded, { sealer }: Target): Command {
     }
     case 'preemption':
       return { type: 'set-preemption', isOn: true, copies: null }
+    case 'shards':
+      return { type: 'set-shard-holders', holders: item.holders, copies: null }
     case 'rebalancePolicy':
       return { type: 'automate-rebalance', policy: item.policy, copies: null }
     case 'secret': {

@@ -1,4 +1,5 @@
 /** The facts that the doctor judges, and the form of what it finds. */
+
 import { millisOf } from '../../../../protocol/base/id.ts'
 import { limits } from '../../../../protocol/base/limits.ts'
 import {
@@ -13,6 +14,7 @@ import {
   optional,
   text,
 } from '../../../../protocol/base/schema.ts'
+import type { ShardsView } from '../../../../protocol/contract/shards.ts'
 import type {
   AllocationView,
   JobView,
@@ -148,6 +150,9 @@ export interface Facts {
   readonly expiring?: readonly Expiry[]
   /** A snapshot has none, because their state depends on who is alive. */
   readonly jobs?: readonly JobView[]
+  readonly shards?: ShardsView
+  /** Sharded jobs whose allocations could not be loaded. */
+  readonly unknownJobs?: readonly string[]
   readonly volumes?: readonly VolumeView[]
   readonly backups?: ShownBackups
   /** The instances that are placed and have not started. */

@@ -45,6 +45,10 @@ export class Trace {
     this.#lastEnd = submit.answeredAt
   }
 
+  get job(): string {
+    return this.#submit.job
+  }
+
   /** Returns the span of the request itself, which lasts until enough nodes have the job. */
   begin(): Span {
     const { askedAt, answeredAt, reply } = this.#submit

@@ -68,6 +68,7 @@ export class Tracer implements Outlet {
   }
 
   #look(trace: Trace, cutShort?: string): void {
+    if (!this.#around.backend.interests.knows({ job: trace.job }) && cutShort === undefined) return
     this.#keep(trace.look(this.#around.backend.view(), cutShort))
     if (trace.isEnded) this.#open.delete(trace)
   }

@@ -100,7 +100,7 @@ function ofMember({ update, previous }: Of<'member-changed'>, { self }: Sources)
  * Other agents may see only a later write of the record that says the same. So the write is part of the key only where
  * the instance may have been in this state before.
  */
-function ofAllocation(changed: Of<'allocation-changed'>, view: Sources): Identity {
+function ofAllocation(changed: Of<'allocation-changed'>, view: Sources): Identity | undefined {
   const { allocation, member: origin, state, healthy } = changed
   const body = view.allocation(allocation)?.body
   const record = view.record(kinds.allocation.key(origin, allocation))
@@ -109,7 +109,10 @@ function ofAllocation(changed: Of<'allocation-changed'>, view: Sources): Identit
     body?.tasks.some(({ restarts }) => restarts > 0) ||
     (state === 'running' && body?.isStandby !== undefined)
   const write = hasPast && isLive(state as never) && record ? dotName(record) : ''
-  return { key: [allocation, state, healthy, write], origin, keepers }
+  const key = [allocation, state, healthy, write]
+  if (record?.shard === undefined) return { key, origin, keepers }
+  // The usual keepers do not see a sharded record.
+  return origin === view.self ? { key, keepers: 0 } : undefined
 }
 
 export interface Teller {
