@@ -1,11 +1,12 @@
 /**
  * Checks S3 for sharded records, which the root hash leaves out. At rest, each holder of a job has exactly the records
- * that its hosts have. So has each node that calls its view of the job complete.
+ * that its hosts have. So has each node that calls its view of the job complete. All other nodes count the same
+ * instances and resources by the hosts' lists.
  */
 import type { JobId, MemberId } from '../../protocol/base/id.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
-import { shardsKey } from '../../protocol/shards/setting.ts'
+import { holdersIn, shardsKey } from '../../protocol/shards/setting.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { witnesses } from './convergence.ts'
 
@@ -15,7 +16,7 @@ const witnessesMax = 10
 export function shardFindings(simulator: Simulator): string[] {
   const up = simulator.up()
   const first = up[0]?.core.view()
-  const setting = kinds.shards.read(first?.record(shardsKey)?.body ?? null)
+  const setting = first?.record(shardsKey)
   if (first === undefined || setting === undefined) return []
   const views = new Map(up.map(({ id, core }) => [id, core.view()]))
   const own = [...views].flatMap(([member, view]) => view.allocations({ member }))
@@ -24,10 +25,11 @@ export function shardFindings(simulator: Simulator): string[] {
   const readersOf = (job: JobId): MemberId[] => [
     ...(first.holdersOf(job) ?? []),
     ...asked.filter(
-      (member) => setting.holders === null || views.get(member)!.knowledgeOf(job) === 'complete',
+      (member) =>
+        holdersIn(setting) === undefined || views.get(member)!.knowledgeOf(job) === 'complete',
     ),
   ]
-  return [...new Set([...first.jobIds(), ...byJob.keys()])].flatMap((job) => {
+  const differences = [...new Set([...first.jobIds(), ...byJob.keys()])].flatMap((job) => {
     const expected = (byJob.get(job) ?? []).map((each) => versionIn(views.get(each.member)!, each))
     const differs = (view: ClusterView | undefined): boolean => {
       const held = view
@@ -39,6 +41,25 @@ export function shardFindings(simulator: Simulator): string[] {
       .filter((member) => differs(views.get(member)))
       .map((member) => `S3: ${member} and the hosts of ${job} have different allocations`)
   })
+  return [...differences, ...asked.flatMap((member) => wrongCounts(views.get(member)!, views))]
+}
+
+function wrongCounts(view: ClusterView, views: ReadonlyMap<MemberId, ClusterView>): string[] {
+  const ofJob = (at: ClusterView | undefined, job: JobId): string => {
+    const { live, running, healthy } = at?.job(job) ?? {}
+    return `${live} ${running} ${healthy}`
+  }
+  const ofNode = (at: ClusterView, host: MemberId): string => {
+    const { instances, committed } = at.node(host) ?? {}
+    return `${instances} ${committed?.cpu} ${committed?.memory}`
+  }
+  const jobs = view
+    .shardedJobs({ prefix: '' })
+    .filter((job) => ofJob(view, job) !== ofJob(views.get(view.stewardOf(job)!), job))
+  const hosts = [...views].filter(([host, own]) => ofNode(view, host) !== ofNode(own, host))
+  return [...jobs, ...hosts.map(([host]) => host)].map(
+    (subject) => `S3: ${view.self} has a wrong summary of ${subject}`,
+  )
 }
 
 function versionIn(view: ClusterView, { member, body }: AllocationView): string | undefined {

@@ -12,7 +12,7 @@ import { folderOf, foldersOf } from '../../protocol/records/job/job-id.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../protocol/records/trust.ts'
 import { votersOf } from '../../protocol/records/voters.ts'
-import { shardsKey } from '../../protocol/shards/setting.ts'
+import { holdersIn, shardsKey } from '../../protocol/shards/setting.ts'
 import type { OperatorAct } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 import { settingName } from './job.ts'
@@ -139,7 +139,7 @@ const commands: Commands = {
   'write-service': ({ view, random }) => writingService(view, random),
   relabel: ({ view, random }) => relabelling(view, random),
   shards: ({ view }) => {
-    const isOn = kinds.shards.read(view.record(shardsKey)?.body ?? null)?.holders
+    const isOn = holdersIn(view.record(shardsKey)) !== undefined
     return { type: 'set-shard-holders', holders: isOn ? null : 2, ...write }
   },
   preemption: ({ view }) => ({
