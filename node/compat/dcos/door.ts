@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Controller } from '../../base/controller/controller.ts'
 import { isRead } from '../../http/auth.ts'
 import type { Agent } from '../shared/agent.ts'
+import { checkedView, whenLoaded } from '../shared/checked-view.ts'
 import { isForwardedWrite, takeForwardedWrite } from '../shared/forwarded-write.ts'
 import { requireReady } from '../shared/mount.ts'
 import { retryOvertaken } from '../shared/overtaken.ts'
@@ -75,8 +76,8 @@ export class Door {
       throw new Refusal(405, `Only ${Object.keys(handlers).join(', ')} can be used here.`)
     }
     const [query, params] = [new URLSearchParams(rest.join('?')), pattern.exec(path)!.slice(1)]
-    const call = { ...this.#agent, request, reply, query, params }
-    if (isRead(request.method, request.headers)) return handler(call)
+    const call = { ...this.#agent, request, reply, query, params, progress: { hasWritten: false } }
+    if (isRead(request.method, request.headers)) return whenLoaded(() => handler(call))
     const dry = [...query.keys()].find((name) => /^dry.?run$/i.test(name))
     if (dry !== undefined && (dry !== 'dryRun' || routes !== this.#marathon))
       throw new Refusal(
@@ -88,7 +89,7 @@ export class Door {
   }
 
   async #write(handler: Handler, call: Call): Promise<unknown> {
-    await portIndexOf(call.backend.view()).catchUp()
+    await portIndexOf(checkedView(call.backend)).catchUp()
     this.#events.look()
     const write = () => inTurn(handler, call)
     const answer = await (isForwardedWrite(call.request)
@@ -102,11 +103,12 @@ export class Door {
 
 /** Marathon takes one write after the other. Here the one that has come second begins anew. */
 function inTurn(handler: Handler, call: Call): Promise<unknown> {
+  const attempt = (): unknown => {
+    call.reply.removeHeader('warning')
+    return handler(call)
+  }
   return retryOvertaken(
-    (round) => {
-      if (round > 0) call.reply.removeHeader('warning')
-      return handler(call)
-    },
+    () => whenLoaded(attempt),
     () => new Refusal(409, 'This keeps being changed by concurrent requests. Try again.'),
   )
 }

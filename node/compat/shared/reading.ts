@@ -1,8 +1,11 @@
 /**
  * A long read that pauses for other work. What an API has derived from the view is outdated after a pause, so each
  * slice gets a new state. Each item is consistent in itself, but they are of different moments.
+ *
+ * An item that throws `NotLoaded` is read again once its allocations are here.
  */
-import { flatMapInSlices, forEachInSlices, Slices } from '../../base/slices.ts'
+import { Slices } from '../../base/slices.ts'
+import { NotLoaded, whenLoaded } from './checked-view.ts'
 
 export class Reading<State> {
   readonly #slices = new Slices()
@@ -12,12 +15,45 @@ export class Reading<State> {
     this.#newState = newState
   }
 
-  forEach<T>(items: Iterable<T>, visit: (item: T, state: State) => void): Promise<void> {
-    return forEachInSlices(items, this.#withState(visit), this.#slices)
+  /** Each loop begins with a new state, and gets another one after each pause. */
+  async forEach<T>(items: Iterable<T>, visit: (item: T, state: State) => void): Promise<void> {
+    let state: State | undefined
+    for (const item of items) {
+      state ??= this.#newState()
+      try {
+        visit(item, state)
+      } catch (error) {
+        if (!(error instanceof NotLoaded)) throw error
+        state = undefined
+        await whenLoaded(() => visit(item, this.#newState()))
+      }
+      if (!this.#slices.isOver) continue
+      state = undefined
+      await this.#slices.pause()
+    }
   }
 
-  flatMap<T, U>(items: Iterable<T>, map: (item: T, state: State) => readonly U[]): Promise<U[]> {
-    return flatMapInSlices(items, this.#withState(map), this.#slices)
+  /** It tries all items before it waits for one, so their jobs are loaded together. */
+  async flatMap<T, U>(
+    items: Iterable<T>,
+    map: (item: T, state: State) => readonly U[],
+  ): Promise<U[]> {
+    const results: (readonly U[])[] = []
+    const postponed = new Map<number, T>()
+    await this.forEach(items, (item, state) => {
+      try {
+        results.push(map(item, state))
+      } catch (error) {
+        if (!(error instanceof NotLoaded)) throw error
+        postponed.set(results.length, item)
+        results.push([])
+      }
+    })
+    if (postponed.size > 0)
+      await this.forEach(postponed, ([at, item], state) => {
+        results[at] = map(item, state)
+      })
+    return results.flat()
   }
 
   map<T, U>(items: Iterable<T>, map: (item: T, state: State) => U): Promise<U[]> {
@@ -30,15 +66,5 @@ export class Reading<State> {
 
   pauseIfDue(): Promise<void> {
     return this.#slices.pauseIfDue()
-  }
-
-  /** Each loop begins with a new state, and gets another one after each pause. */
-  #withState<T, U>(use: (item: T, state: State) => U): (item: T) => U {
-    let current: { readonly state: State; readonly pauses: number } | undefined
-    return (item) => {
-      const { pauses } = this.#slices
-      if (current?.pauses !== pauses) current = { state: this.#newState(), pauses }
-      return use(item, current.state)
-    }
   }
 }

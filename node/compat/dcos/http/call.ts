@@ -15,6 +15,8 @@ export interface Call extends Agent {
   readonly query: URLSearchParams
   /** What the groups of the route's pattern have matched. */
   readonly params: readonly string[]
+  /** Once a request has written, it must neither be repeated nor fail for lack of allocations. */
+  readonly progress: { hasWritten: boolean }
 }
 
 /** Returns the body of the answer, or `reply` if it has answered by itself. */

@@ -112,7 +112,9 @@ export class DeploymentEvents {
       const isCut = left.some(
         (each) => each?.deployment !== deployment || each.isCancelled || each.isReverted,
       )
-      const goesOn = !isCut && left.some((each) => each?.isActive)
+      const mayBeActive = ({ id, isActive }: Progress): boolean =>
+        isActive || site.view.knowledgeOf(id) === 'unknown'
+      const goesOn = !isCut && left.some((each) => each !== undefined && mayBeActive(each))
       this.#setOpen(deployment, goesOn ? parts : undefined)
       if (goesOn) return []
       if (isCut) return [ofPlan('deployment_failed', parts)]

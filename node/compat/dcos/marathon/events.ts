@@ -16,6 +16,7 @@ import type { Happening } from './happening.ts'
 import { TaskEvents } from './task-events.ts'
 
 const lookEveryMs = 250
+const allJobs = { prefix: '' }
 
 interface Listener {
   readonly response: ServerResponse
@@ -41,6 +42,7 @@ export class EventStreams {
 
   async add({ request, reply, query }: Call) {
     if (request.method === 'HEAD') return reply.type('text/event-stream').send()
+    await this.#agent.backend.interests.require(allJobs)
     this.#deployments ??= await this.#open()
     if (this.#listeners.isFull)
       throw new Refusal(
@@ -86,6 +88,7 @@ export class EventStreams {
   #start(): () => void {
     const { backend } = this.#agent
     const tasks = new TaskEvents()
+    const release = backend.interests.hold(allJobs)
     const unsubscribe = backend.subscribe(({ notification }) =>
       this.#find((view) => tasks.of(view, notification)),
     )
@@ -97,6 +100,7 @@ export class EventStreams {
     this.#agent.controllers.run(controller)
     return () => {
       unsubscribe()
+      release()
       controller.stop()
       this.#deployments = undefined
       this.#follower?.close()

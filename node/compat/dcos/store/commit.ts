@@ -43,6 +43,7 @@ export async function commit(call: Call, changes: readonly Change[], isDryRun = 
   )
   const refused = await writeInOrder(call.backend, commands, call.request.headers)
   if (refused !== undefined) throw refusalOf(refused.problem, refused.isFirst)
+  call.progress.hasWritten = true
 }
 
 async function authorize(call: Call, changes: readonly Change[]): Promise<void> {
@@ -72,6 +73,7 @@ function batchesOf(changes: readonly Change[]): Change[][] {
 export async function request(call: Call, command: Command): Promise<string> {
   const reply = await call.backend.request(command, call.request.headers)
   if (!reply.ok) throw refusalOf(reply.problem, false)
+  call.progress.hasWritten = true
   return reply.id
 }
 

@@ -11,6 +11,7 @@ import type { NodeBody } from '../../../../protocol/records/node.ts'
 import { callerOf, requireCovered } from '../../../api/auth/caller.ts'
 import { noteSubjects } from '../../../api/auth/gate.ts'
 import { CallerView } from '../../shared/caller-view.ts'
+import { checkedView } from '../../shared/checked-view.ts'
 import { Reading } from '../../shared/reading.ts'
 import type { Call } from '../http/call.ts'
 import { definitionOf } from '../translate/change.ts'
@@ -99,11 +100,11 @@ export class Site extends CallerView {
 }
 
 /** `about` are the jobs that the request names. The audit log gets them, also if the caller is refused. */
-export function siteOf({ backend, request }: Call, ...about: string[]): Site {
+export function siteOf({ backend, request, progress }: Call, ...about: string[]): Site {
   const caller = callerOf(request)
   if (about.length > 0) noteSubjects(request, about.slice(0, subjectsMax))
   for (const id of about) requireCovered(caller, id)
-  return new Site(backend.view(), caller)
+  return new Site(progress.hasWritten ? backend.view() : checkedView(backend), caller)
 }
 
 /** Reads the entries of a group in slices, and resolves with all that `show` returns. */

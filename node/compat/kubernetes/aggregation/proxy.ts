@@ -6,6 +6,7 @@ import type { Backend } from '../../../api/backend.ts'
 import { readUpTo } from '../../../base/read-up-to.ts'
 import { signalOf } from '../../../http/stream.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
+import { checkedView } from '../../shared/checked-view.ts'
 import { isObject } from '../../shared/json.ts'
 import type { Requester } from '../admission/rules.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
@@ -44,7 +45,7 @@ function sendAs(
     [userHeader]: user.username,
     [groupHeader]: [...user.groups],
   }
-  return send(backend.view(), api.spec, { ...outgoing, headers, identity: { cert, key } })
+  return send(checkedView(backend), api.spec, { ...outgoing, headers, identity: { cert, key } })
 }
 
 /** Resolves when the response has ended. Throws 503 if none comes. */

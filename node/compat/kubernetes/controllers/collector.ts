@@ -66,7 +66,9 @@ export function collector(store: Store, gate: DeletionGate, restorer: Restorer):
     },
     onChanges: () => waiting,
     plan(name, state) {
-      const { action, isWaiting, isPostponed } = decide(state, name)
+      // Only an action needs the object's status. Otherwise this would subscribe to every workload with an owner.
+      const draft = verdictOn(state, name, state.partial)
+      const { action, isWaiting, isPostponed } = draft.action ? decide(state, name) : draft
       if (isWaiting) waiting.add(name)
       else waiting.delete(name)
       if (action !== undefined) return () => gate.delete([deletionOf(store, gate, action, decide)])

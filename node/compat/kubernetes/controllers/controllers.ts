@@ -50,8 +50,8 @@ export function kubernetesControllers(
       follower ??= store.state().view.follow()
       const changes = follower.take()
       const isKnown = isInStep && changes !== undefined
-      if (isKnown && changes.keys.size + changes.members.size + incomplete.length === 0)
-        return undefined
+      const count = changes ? changes.keys.size + changes.jobs.size + changes.members.size : 0
+      if (isKnown && count + incomplete.length === 0) return undefined
       isInStep = false
       const late = incomplete.map((name) => kinds.document.key(name))
       const { documents } = store.state()

@@ -6,6 +6,7 @@ import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { anyNumber, having, many, maybe, unlimitedText } from '../../../base/json/shapes.ts'
 import type { DeletionLog, Entry, Subject } from '../../../features/deletions/log.ts'
 import { RequestProblem } from '../../../http/problem.ts'
+import { whenLoaded } from '../../shared/checked-view.ts'
 import { pack, unpack } from '../../shared/documents.ts'
 import { claims } from '../kinds/claims.ts'
 import { lacksJob, writtenPartOf } from '../kinds/deletion.ts'
@@ -116,7 +117,8 @@ export async function restoreCopy(store: Store, log: DeletionLog, entry: Entry):
       await writeDocument()
     return commitOrThrow(store, plan())
   }
-  if (!(await store.inTurn(copy.object.metadata.namespace, write).catch(throwProblem)))
+  const inTurn = () => store.inTurn(copy.object.metadata.namespace, write)
+  if (!(await whenLoaded(inTurn).catch(throwProblem)))
     throw new RequestProblem('version-mismatch', 'another write came first: try again')
   await log.remove(entry.id)
 }

@@ -69,7 +69,8 @@ type Standing = 'alive' | 'leaving' | 'waiting' | 'deleted' | 'orphaned'
 const nothing: Verdict = {}
 const requestLastsMs = 5 * 60_000
 
-export function verdictOn(state: State, name: string): Verdict {
+/** The object itself is read from `source`. Its owners are always read from `state`. */
+export function verdictOn(state: State, name: string, source = state): Verdict {
   const stored = state.documents.get(name)
   if (!stored || isNote(stored) || !hasTerm(state, name, ...Object.values(ownerTerms)))
     return nothing
@@ -81,7 +82,7 @@ export function verdictOn(state: State, name: string): Verdict {
   )
     return { isPostponed: true }
   const resource = resourceOfDocument(state, stored)
-  const held = resource?.remove && find(state, { resource, ...namedBy(object) })
+  const held = resource?.remove && find(source, { resource, ...namedBy(object) })
   const subject = held && { state, stored, resource: resource!, held }
   const ofDefinition = definition ? verdictByDefinition(state, stored, subject) : undefined
   if (ofDefinition !== undefined) return ofDefinition

@@ -9,6 +9,7 @@ import { backoffMs } from '../../../base/backoff.ts'
 import { Controller, type Requeue, type Result } from '../../../base/controller/controller.ts'
 import type { Timers } from '../../../base/controller/timers.ts'
 import { RequestProblem } from '../../../http/problem.ts'
+import { isNotReady } from '../../shared/checked-view.ts'
 import { controllersKey } from '../store/acting.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
@@ -62,29 +63,36 @@ export function controllerOf(reconciler: Reconciler, store: Store, timers: Timer
       written.set(key, { print, count: count + 1, at: timers.now() })
     return soon
   }
+  const reconcile = async (key: string): Promise<Result> => {
+    await store.catchUp()
+    const state = store.state()
+    if (!state.backend.ready()) return soon
+    const work = reconciler.plan(key, state)
+    if (work === undefined || 'requeueAfterMs' in work) {
+      dueSince.delete(key)
+      return work
+    }
+    const { view } = state
+    if (!dueSince.has(key)) dueSince.set(key, timers.now())
+    const turnMs = takeoverMs(controllersKey, view.self, aliveMembers(view), takeoverStepMs)
+    const requeueAfterMs = dueSince.get(key)! + settleMs + turnMs - timers.now()
+    if (requeueAfterMs > 0) return { requeueAfterMs }
+    // Only the next plan shows that the work is done.
+    return typeof work === 'function' ? ((await work()) ?? soon) : correct(key, work)
+  }
   return new Controller({
     name,
     concurrency,
     keys: () => [],
     backoff: { firstMs: 1000, maxMs: 10_000 },
-    async reconcile(key) {
-      await store.catchUp()
-      const state = store.state()
-      if (!state.backend.ready()) return soon
-      const work = reconciler.plan(key, state)
-      if (work === undefined || 'requeueAfterMs' in work) {
-        dueSince.delete(key)
-        return work
-      }
-      const { view } = state
-      if (!dueSince.has(key)) dueSince.set(key, timers.now())
-      const turnMs = takeoverMs(controllersKey, view.self, aliveMembers(view), takeoverStepMs)
-      const requeueAfterMs = dueSince.get(key)! + settleMs + turnMs - timers.now()
-      if (requeueAfterMs > 0) return { requeueAfterMs }
-      // Only the next plan shows that the work is done.
-      return typeof work === 'function' ? ((await work()) ?? soon) : correct(key, work)
-    },
+    reconcile: (key) => reconcile(key).catch(retryIfNotReady),
   })
+}
+
+/** A controller that waits for allocations has not failed. Throws any other error. */
+export function retryIfNotReady(error: unknown): Requeue {
+  if (!isNotReady(error)) throw error
+  return soon
 }
 
 /** Resolves with false if another write came first. */

@@ -12,6 +12,7 @@ import {
   servicePrefix,
   subjectOf,
 } from '../../../../protocol/records/service-documents.ts'
+import { requireLoaded } from '../../shared/checked-view.ts'
 import { serviceListedBy } from '../objects/endpoints.ts'
 import { keyOf, type Named } from '../objects/object.ts'
 import { documentOf, parseDocumentName } from '../store/documents.ts'
@@ -127,8 +128,9 @@ export function strayRouting(state: State): DocumentView[] {
     const named = { namespace: namespaceOf(service), name: lastPartOf(service) }
     return !documents.has(documentOf('services', named))
   })
-  const ofPods = view
-    .documents(instancePrefix)
-    .filter(({ name }) => view.allocation(subjectOf(name, instancePrefix)!) === undefined)
+  const all = view.documents(instancePrefix)
+  const scopes = all.map(({ name }) => ({ allocation: subjectOf(name, instancePrefix)! }))
+  requireLoaded(state.backend.interests, scopes)
+  const ofPods = all.filter((_, i) => view.allocation(scopes[i]!.allocation) === undefined)
   return [...ofServices, ...ofPods]
 }

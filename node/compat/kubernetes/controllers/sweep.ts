@@ -1,9 +1,11 @@
 /** Deletes expired events and intents, and the notes and parts that have outlived their objects. */
-import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import { type JobId, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
-import { Controller } from '../../../base/controller/controller.ts'
+import { Controller, type Result } from '../../../base/controller/controller.ts'
 import type { DeletionGate } from '../../../features/deletions/gate.ts'
+import { whenLoaded } from '../../shared/checked-view.ts'
 import type { Reading } from '../../shared/reading.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { eventsKeptMs } from '../kinds/events.ts'
@@ -18,7 +20,8 @@ import type { State } from '../store/state.ts'
 import { possibleStems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
-import { commitOrThrow, soon } from './reconciler.ts'
+import { notedAmong } from './noted-jobs.ts'
+import { commitOrThrow, retryIfNotReady, soon } from './reconciler.ts'
 import { strayRouting } from './routing.ts'
 
 /** A note or a part may arrive before what it belongs to. */
@@ -31,41 +34,42 @@ export function sweeper(store: Store, gate: DeletionGate): Controller {
   const commitAll = async (plans: readonly Plan[]): Promise<void> => {
     for (const plan of plans) await commitOrThrow(store, plan)
   }
+  const sweep = async (): Promise<Result> => {
+    await store.catchUp()
+    const { backend, view, documents, now } = store.state()
+    if (!backend.ready()) return soon
+    const until = stampAt(now - litterAgeMs)
+    const events = documents
+      .storedAs('events')
+      .filter(({ stamp }) => stamp < stampAt(now - eventsKeptMs))
+    const intents = view.documents(intentsPrefix).filter(({ stamp }) => stamp < until)
+    // Both are written with a lifetime, and would pile up in a minority if they waited for the gate.
+    await commitAll([...events, ...intents].map(deletionOf))
+    let strays = earlier
+    let plans: Plan[] = []
+    const isStillDue = async (): Promise<boolean> => {
+      strays = await strayParts(store, until)
+      const parts = [...strays].flatMap(([key, plan]) => (earlier.has(key) ? plan : []))
+      plans = [...(await litterOf(store, store.reading())).map(deletionOf), ...parts]
+      return plans.length > 0
+    }
+    const subject = {
+      kind: 'records',
+      name: 'Kubernetes notes and parts',
+      reason: 'their objects are gone',
+    }
+    // If the gate waits, the next sweep is soon enough.
+    if (await isStillDue())
+      await gate.delete([
+        { ...subject, isRoutine: true, isStillDue, carryOut: () => commitAll(plans) },
+      ])
+    earlier = strays
+    return undefined
+  }
   return new Controller({
     name: 'kubernetes-sweep',
     resyncMs: litterAgeMs,
-    async reconcile() {
-      await store.catchUp()
-      const { backend, view, documents, now } = store.state()
-      if (!backend.ready()) return soon
-      const until = stampAt(now - litterAgeMs)
-      const events = documents
-        .storedAs('events')
-        .filter(({ stamp }) => stamp < stampAt(now - eventsKeptMs))
-      const intents = view.documents(intentsPrefix).filter(({ stamp }) => stamp < until)
-      // Both are written with a lifetime, and would pile up in a minority if they waited for the gate.
-      await commitAll([...events, ...intents].map(deletionOf))
-      let strays = earlier
-      let plans: Plan[] = []
-      const isStillDue = async (): Promise<boolean> => {
-        strays = await strayParts(store, until)
-        const parts = [...strays].flatMap(([key, plan]) => (earlier.has(key) ? plan : []))
-        plans = [...(await litterOf(store, store.reading())).map(deletionOf), ...parts]
-        return plans.length > 0
-      }
-      const subject = {
-        kind: 'records',
-        name: 'Kubernetes notes and parts',
-        reason: 'their objects are gone',
-      }
-      // If the gate waits, the next sweep is soon enough.
-      if (await isStillDue())
-        await gate.delete([
-          { ...subject, isRoutine: true, isStillDue, carryOut: () => commitAll(plans) },
-        ])
-      earlier = strays
-      return undefined
-    },
+    reconcile: () => sweep().catch(retryIfNotReady),
   })
 }
 
@@ -83,9 +87,9 @@ async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]
   const isOld = ({ stamp }: Litter): boolean => stamp < stampAt(now - litterAgeMs)
   const podNotes = documents.storedAs('pods').filter(isOld)
   const runNotes = documents.storedAs('runs').filter(isOld)
-  const routes = strayRouting(store.state()).filter(isOld)
+  const routes = (await whenLoaded(() => strayRouting(store.state()))).filter(isOld)
   const pods = new Set(
-    await reading.flatMap(podNotes.length > 0 ? view.placedJobIds() : [], (job, state) =>
+    await reading.flatMap(jobsWithNotes(view, podNotes), (job, state) =>
       allocationsOf(state, job).map(({ body }) => uidOf(body.id)),
     ),
   )
@@ -102,6 +106,13 @@ async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]
     ...ofStopped,
     ...routes,
   ]
+}
+
+/** It may name more. */
+function jobsWithNotes(view: ClusterView, notes: readonly Stored[]): JobId[] {
+  if (notes.length === 0) return []
+  const known = view.placedJobIds().filter((job) => view.holdersOf(job) === undefined)
+  return [...known, ...notedAmong(view.shardedJobs({ prefix: '' }), notes)]
 }
 
 /** A pod that is replaced, or a job that is stopped from another side, leaves its written status behind. */

@@ -39,7 +39,7 @@ function write(state: State, object: KubeObject): Plan {
   const [document, folder] = [documentOf('ingresses', named), folderOf(named.namespace)]
   const { routes, refusals, leftOut, ignored } = readIngress(object)
   const owners = ownersOf(
-    readOffers(state.view, ingressesIn(state.documents)).filter(isOffer),
+    readOffers(state.partial.view, ingressesIn(state.documents)).filter(isOffer),
     state.view.reservations(),
   )
   const wanted = routes.map(({ field, route }) => ({ field, place: placeOf(route) }))

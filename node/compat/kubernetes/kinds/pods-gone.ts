@@ -23,6 +23,8 @@ import { slotOfNode } from '../store/system-nodes.ts'
 export async function podsGone(recent: Recent): Promise<Named[] | undefined> {
   const { reading, since } = recent
   if ((await recent.changed(kinds.kept)).length > 0) return undefined
+  // A new subscriber may never get the records of pods that have ended or are lost.
+  if (recent.state().view.shardedJobs({ prefix: '' }).length > 0) return undefined
   const written: string[][] = []
   for (const kind of [kinds.spec, kinds.count, kinds.scale, kinds.runs])
     written.push((await recent.changed(kind)).map(({ ids }) => ids[0]))

@@ -123,7 +123,8 @@ function renewBuiltIn(state: State, held: Held): Plan {
 }
 
 /** Jobs that have not come through this door have such ports, too. */
-function isOfferedBeyond({ view }: State, namespace: string, port: number): boolean {
+function isOfferedBeyond(state: State, namespace: string, port: number): boolean {
+  const { view } = state.partial
   return view
     .index(byPort)
     .idsWith(String(port))

@@ -7,6 +7,7 @@ import { checkServerIdentity, connect, type TLSSocket } from 'node:tls'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { http } from '../../../base/http.ts'
 import { readUpTo } from '../../../base/read-up-to.ts'
+import { whenLoaded } from '../../shared/checked-view.ts'
 import type { Json } from '../../shared/json.ts'
 import { decodeBody } from '../schema/body.ts'
 import { type Destination, hostOf, isForbiddenAddress, serviceOf } from './destination.ts'
@@ -38,7 +39,9 @@ export async function send(
   const service = serviceOf(destination)
   const url = destination.url === undefined ? undefined : new URL(destination.url)
   const name = url ? hostOf(url) : `${service!.name}.${service!.namespace}.svc`
-  const found = service ? shuffled(endpointsOf(view, service)) : await addressesOf(url!, signal)
+  const found = service
+    ? shuffled(await whenLoaded(() => endpointsOf(view, service)))
+    : await addressesOf(url!, signal)
   if (found.length === 0) throw new Error(`no endpoints available for service "${service!.name}"`)
   const socket = await connectToAny(found.slice(0, endpointsTried), name, destination, outgoing)
   const sent = http.request({

@@ -5,6 +5,7 @@
 
 import { minorityWarnings } from '../../../api/minority.ts'
 import { attempt } from '../../../base/attempt.ts'
+import { whenLoaded } from '../../shared/checked-view.ts'
 import { Overtaken, retryOvertaken } from '../../shared/overtaken.ts'
 import type { Held } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
@@ -75,9 +76,11 @@ export function writeObject<Answer, Reviewed>(
     return store.inTurn(queue, () => carryOut(decide(before, reviewed)))
   }
   // Reviewed changes of one object wait for each other, so that they need no second review.
-  return store.inTurn(review ? `review ${documentIn(call, name)}` : queue, () =>
-    retryOvertaken(tryOnce, refusal),
-  )
+  const inTurn = () =>
+    store.inTurn(review ? `review ${documentIn(call, name)}` : queue, () =>
+      retryOvertaken(tryOnce, refusal),
+    )
+  return whenLoaded(inTurn)
 }
 
 function decideLocally<Answer>(

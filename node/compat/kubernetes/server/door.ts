@@ -10,6 +10,7 @@ import type { Controller } from '../../../base/controller/controller.ts'
 import type { LostObject } from '../../../features/conflicts/restoration.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { wantsUpgrade } from '../../../http/upgrade.ts'
+import { whenLoaded } from '../../shared/checked-view.ts'
 import { apiVersionOf, proxiedApis } from '../aggregation/api-services.ts'
 import { definitionsPlural, readDefinitions } from '../custom/catalog.ts'
 import { whenConverted } from '../custom/conversion.ts'
@@ -136,7 +137,8 @@ export class Door {
     if (extension !== undefined) return byMethod(request, extension.handlers)(asked)
     if (resource === undefined) throw noSuchPath()
     const call = { ...asked, resource }
-    const handle = () => whenConverted(call, () => byMethod(request, this.#handlersOf(call))(call))
+    const attempt = () => byMethod(request, this.#handlersOf(call))(call)
+    const handle = () => whenLoaded(() => whenConverted(call, attempt))
     if (resource.warning !== undefined) warn(call, [resource.warning])
     const isWrite = request.method !== 'GET' && !wantsUpgrade(request) && subresource !== 'token'
     if (isWrite) return orderedWithEarlierAgents(call, handle)

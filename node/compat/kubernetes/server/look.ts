@@ -1,6 +1,7 @@
 /** One look of the watches at the objects. Watches of the same kind share what it computes. */
 import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
 import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
+import { NotLoaded } from '../../shared/checked-view.ts'
 import type { Reading } from '../../shared/reading.ts'
 import type { Resource } from '../kinds/resource.ts'
 import { keyOf, namedBy } from '../objects/object.ts'
@@ -27,8 +28,11 @@ export class Known {
   readonly objects = new Map<string, Found>()
   /** Finds the keys of objects by their stems. */
   readonly byStem = new TermIndex(({ stem }: Found) => [stem])
+  /** Since when the allocations of each stem have been unknown. Its objects stay as they are meanwhile. */
+  unloaded: ReadonlyMap<string, Millis> = new Map()
 
-  async update({ before, after }: Compared, reading: Reading<State>): Promise<void> {
+  async update({ before, after, unloaded }: Compared, reading: Reading<State>): Promise<void> {
+    this.unloaded = unloaded ?? new Map()
     await reading.forEach(before.keys(), (key) => {
       if (!after.has(key)) this.#set(key, undefined)
     })
@@ -46,6 +50,8 @@ export class Known {
 export interface Compared {
   readonly before: Objects
   readonly after: Objects
+  /** The stems that could not be compared. */
+  readonly unloaded?: Known['unloaded']
 }
 
 /** What has happened since the look before. */
@@ -64,6 +70,7 @@ export class Look {
   readonly #scans = new Map<string, Promise<Objects>>()
   readonly #due = new Map<string, Promise<Stems>>()
   readonly #atStems = new Map<string, Objects>()
+  readonly #unloaded = new Map<string, Set<string>>()
 
   constructor(store: Store, listings: Listings) {
     const state = store.state()
@@ -81,8 +88,31 @@ export class Look {
     return { all, present: new Map(await this.reading.filter(all, ([, held]) => has(held))) }
   }
 
-  /** With `news` it computes only the objects that may have changed, if the kind tells which those are. */
+  /** It leaves out the stems whose allocations are unknown. To wait for them would delay all other events. */
   async compare(
+    call: Call,
+    selection: Selection,
+    known: Known,
+    news: News | undefined,
+  ): Promise<Compared> {
+    const skipped = once(this.#unloaded, [call.resource], () => new Set<string>())
+    const resource = skippingUnloaded(call.resource, skipped)
+    const compared = await this.#compareLoaded({ ...call, resource }, selection, known, news)
+    if (skipped.size === 0) return compared
+    const stems = [...skipped].filter((stem) => isWatched(stem, call, selection))
+    const unloaded = new Map(stems.map((stem) => [stem, known.unloaded.get(stem) ?? this.now]))
+    const isInDoubt = ({ stem }: Found): boolean =>
+      selection.onlyName === undefined ? unloaded.has(stem) : unloaded.size > 0
+    const { before, after } = compared
+    const certain = await this.reading.filter(
+      before,
+      ([key, found]) => after.has(key) || !isInDoubt(found),
+    )
+    return { before: new Map(certain), after, unloaded }
+  }
+
+  /** With `news` it computes only the objects that may have changed, if the kind tells which those are. */
+  async #compareLoaded(
     call: Call,
     selection: Selection,
     known: Known,
@@ -94,7 +124,11 @@ export class Look {
     // Time does not change a document, and a sweep would unpack the large ones every second.
     const recent = resource.source === 'documents' ? { ...news, refresh: undefined } : news
     const due = await once(this.#due, [resource, namespace], () => this.#dueStems(call, recent))
-    const stems = new Set([...due, ...swept(known.byStem.terms(), sweptKnownMax, recent)])
+    const stems = new Set([
+      ...due,
+      ...known.unloaded.keys(),
+      ...swept(known.byStem.terms(), sweptKnownMax, recent),
+    ])
     const keys = await this.reading.flatMap(stems, (stem, state) => [
       ...known.byStem.idsWith(stem),
       ...this.#atStem(state, resource, stem).keys(),
@@ -132,6 +166,29 @@ export class Look {
       return new Map(all.map((held) => [keyOf(namedBy(held.object)), foundAt(stem, held)]))
     })
   }
+}
+
+/** Returns the kind without the objects of stems whose allocations are unknown. It adds those stems to `skipped`. */
+function skippingUnloaded(resource: Resource, skipped: Set<string>): Resource {
+  return {
+    ...resource,
+    objectsAt(state, stem) {
+      try {
+        return resource.objectsAt(state, stem)
+      } catch (error) {
+        if (!(error instanceof NotLoaded)) throw error
+        skipped.add(keyOf(stem))
+        return []
+      }
+    },
+  }
+}
+
+function isWatched(key: string, call: Call, { onlyName, isVisible }: Selection): boolean {
+  const stem = parseKey(key)
+  if ((call.namespace ?? stem.namespace) !== stem.namespace || !isVisible(stem)) return false
+  if (onlyName === undefined) return true
+  return possibleStems({ ...stem, name: onlyName }).some(({ name }) => name === stem.name)
 }
 
 function once<T>(

@@ -62,7 +62,7 @@ async function containerMetrics(state: State): Promise<string> {
   const containers = view
     .allocations({ member: backend.self })
     .filter((each) => each.state === 'running')
-    .flatMap(({ body }) => podOfAllocation(state, body.id) ?? [])
+    .flatMap(({ body }) => podOfAllocation(state.partial, body.id) ?? [])
     .flatMap(({ namespace, name: pod, job, allocation }) =>
       job.tasks.map(({ name: container, docker }) => ({
         ref: { allocation: allocation!.body.id, task: container },

@@ -40,9 +40,12 @@ export function find(
   return undefined
 }
 
-/** After its write a request must not be repeated, so this waits for a conversion webhook by itself. */
+/**
+ * After its write a request must not be repeated, so this waits for a conversion webhook by itself. It does not wait
+ * for allocations. The request has loaded those of an existing object, and a new object needs no status yet.
+ */
 export function findWritten(call: Call): Promise<Held | undefined> {
-  return whenConverted(call, () => find(call.store.state(), call))
+  return whenConverted(call, () => find(call.store.state().partial, call))
 }
 
 /** Throws 404 if it is not there. */

@@ -1,9 +1,11 @@
 /** Computes the objects of a kind in the order of their keys, stem by stem and in slices. */
+
+import { NotLoaded, scopesOfJobs } from '../../shared/checked-view.ts'
 import type { Reading } from '../../shared/reading.ts'
 import type { Held } from '../kinds/resource.ts'
-import { keyOf, namedBy } from '../objects/object.ts'
+import { keyOf, type Named, namedBy } from '../objects/object.ts'
 import type { State } from '../store/state.ts'
-import { mergedStems, parseKey, possibleStems } from '../store/stems.ts'
+import { mergedStems, parseKey, possibleStems, stemOfJob } from '../store/stems.ts'
 import type { Call } from './call.ts'
 import { type Found, find, foundAt, type Objects, type Selection } from './read.ts'
 
@@ -72,11 +74,21 @@ export async function scan(
       yield stem
     }
   }
+  let hasSubscribed = false
+  const objectsAt = (state: State, stem: Named): readonly Held[] => {
+    try {
+      return resource.objectsAt(state, stem)
+    } catch (error) {
+      if (error instanceof NotLoaded && !hasSubscribed) subscribeAhead(call, selection)
+      hasSubscribed = true
+      throw error
+    }
+  }
   if (selection.onlyName === undefined)
     await reading.forEach(stemsToVisit(), (key, state) => {
       const stem = parseKey(key)
       if (!selection.isVisible(stem)) return
-      for (const held of resource.objectsAt(state, stem).toReversed()) add(held, key)
+      for (const held of objectsAt(state, stem).toReversed()) add(held, key)
     })
   else
     await reading.forEach([selection.onlyName], (name, state) => {
@@ -85,4 +97,15 @@ export async function scan(
     })
   if (isComplete) closeBefore()
   return { objects, isComplete }
+}
+
+/** A scan reads in order, and would otherwise wait for one job after the other. */
+function subscribeAhead({ store, resource, namespace }: Scanned, { isVisible }: Selection): void {
+  if (resource.isGlobal) return
+  const { backend, view } = store.state()
+  const jobs = view.shardedJobs({ prefix: '' }).filter((job) => {
+    const stem = stemOfJob(job)
+    return (namespace ?? stem.namespace) === stem.namespace && isVisible(stem)
+  })
+  backend.interests.knows(...scopesOfJobs(jobs))
 }

@@ -75,8 +75,8 @@ async function jobsIn({ keys, jobs, members }: Changes, reading: Reading<State>)
     if (kind?.prefix === kinds.spec.prefix) return [kind.idsOf(key)[0]!]
     return documentIn(key).filter(belongsToJob)
   })
-  const hosted = await reading.flatMap(members, (member, { view }) =>
-    view.allocations({ member }).map(({ body }) => body.job),
+  const hosted = await reading.flatMap(members, (member, { partial }) =>
+    partial.view.allocations({ member }).map(({ body }) => body.job),
   )
   return [...jobs, ...written, ...hosted].map(jobOfRun)
 }
@@ -114,7 +114,7 @@ function servicesOf(id: JobId, { view }: State): Named[] {
 }
 
 /** No record tells which Service a pod has been in before, so this returns all of its namespace. */
-function servicesAround(allocation: AllocationId, { view, documents }: State): Named[] {
-  const job = view.allocation(allocation)?.body.job
+function servicesAround(allocation: AllocationId, { partial, documents }: State): Named[] {
+  const job = partial.view.allocation(allocation)?.body.job
   return job === undefined ? [] : documents.keysOf('services', namespaceOf(job)).map(parseKey)
 }

@@ -8,12 +8,13 @@ import type { ServerResponse } from 'node:http'
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { Controller, type Result } from '../../../base/controller/controller.ts'
 import { restMs } from '../../../base/rest.ts'
+import { changeMarkOf, isNotReady } from '../../shared/checked-view.ts'
 import { isEqual } from '../../shared/json.ts'
 import { Unconverted } from '../custom/conversion.ts'
 import type { Held } from '../kinds/resource.ts'
 import type { OnError } from '../mount.ts'
 import type { Fields } from '../objects/object.ts'
-import { withCode } from '../objects/refusals.ts'
+import { expired, withCode } from '../objects/refusals.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { authorize } from './authorize.ts'
 import { type Call, isSet, numberOf } from './call.ts'
@@ -34,6 +35,8 @@ const bookmarkMs = 20_000
 /** Watches take a fifth of the agent's time at most, unless a look takes so long that `refreshMs` ends the rest. */
 const restPerWork = 4
 const longestSeconds = 3600
+/** A watch that lacks the allocations of a job for so long ends, so that its client does not trust old objects. */
+const unloadedMaxMs = 30_000
 
 interface Watcher {
   readonly call: Call
@@ -60,7 +63,7 @@ export class Watches {
   /** So many watches are computing their first objects. */
   #opening = 0
   #isClosed = false
-  #digest = ''
+  #mark = ''
   #refreshed = { count: 0, at: 0 }
   #feed: TouchedFeed | undefined
 
@@ -76,7 +79,7 @@ export class Watches {
     const version = numberOf(call, 'resourceVersion')
     const endsAt =
       look.now + 1000 * Math.min(numberOf(call, 'timeoutSeconds') || longestSeconds, longestSeconds)
-    const digest = call.backend.view().digest()
+    const mark = changeMarkOf(call.backend.view())
     this.#opening++
     const seen = await look.at(call, selection).finally(() => this.#opening--)
     const { raw: response } = call.reply.hijack()
@@ -98,7 +101,7 @@ export class Watches {
     response.once('close', () => this.#watchers.delete(watcher))
     await this.#guarded(watcher, () => this.#begin(watcher, look, seen, version))
     // A look may have passed this watch over meanwhile.
-    if (digest !== call.backend.view().digest()) this.#digest = ''
+    if (mark !== changeMarkOf(call.backend.view())) this.#mark = ''
     if (this.#feed === undefined) this.controller.enqueue('', lookMs)
   }
 
@@ -139,11 +142,11 @@ export class Watches {
     }
     const { backend, store } = first.call
     this.#feed ??= new TouchedFeed(store)
-    const [digest, at] = [backend.view().digest(), performance.now()]
+    const [mark, at] = [changeMarkOf(backend.view()), performance.now()]
     const isRefresh = at >= this.#refreshed.at + refreshMs
     if (isRefresh) this.#refreshed = { count: this.#refreshed.count + 1, at }
-    if (isRefresh || digest !== this.#digest) {
-      this.#digest = digest
+    if (isRefresh || mark !== this.#mark) {
+      this.#mark = mark
       await store.catchUp()
       // One that begins during the look may be told newer objects than the look has.
       const begun = [...this.#watchers].filter(({ known }) => known !== undefined)
@@ -173,6 +176,8 @@ export class Watches {
     authorize(call, call.resource.isGlobal ?? false)
     await send(watcher, look, await differences(compared, look))
     await known!.update(compared, look.reading)
+    for (const since of known!.unloaded.values())
+      if (look.now >= since + unloadedMaxMs) throw lacksAllocations()
     if (isOver || look.now >= watcher.bookmarkedAt + bookmarkMs) this.#bookmark(watcher, look)
     if (isOver) this.#end(watcher)
     await look.reading.pauseIfDue()
@@ -186,7 +191,7 @@ export class Watches {
     void this.#guarded(watcher, async () => {
       await error.convert(watcher.call)
       watcher.isConverting = false
-      this.#digest = ''
+      this.#mark = ''
     })
   }
 
@@ -209,6 +214,7 @@ export class Watches {
       await act()
     } catch (error) {
       if (error instanceof StatusError) write(watcher.response, 'ERROR', error.body)
+      else if (isNotReady(error)) write(watcher.response, 'ERROR', lacksAllocations().body)
       else this.#onError(error, `watching ${watcher.call.request.url}`)
       this.#end(watcher)
     }
@@ -218,6 +224,10 @@ export class Watches {
     this.#watchers.delete(watcher)
     watcher.response.end()
   }
+}
+
+function lacksAllocations(): StatusError {
+  return expired('this agent has not received the allocations of some jobs; list again')
 }
 
 function send(

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto'
 import { Slices } from '../../../base/slices.ts'
+import { checkedView } from '../../shared/checked-view.ts'
 import type { Json } from '../../shared/json.ts'
 import { planWrite, writtenPartOf } from '../kinds/deletion.ts'
 import type { Held } from '../kinds/resource.ts'
@@ -114,7 +115,7 @@ async function reviewInSteps(
   const first = draftOf(call, call.store.state(), given, held)
   await slices.pauseIfDue()
   const draft = await reviewWrite(call, first, held, projection)
-  await call.resource.prepareWrite?.(call.backend.view(), draft.object)
+  await call.resource.prepareWrite?.(checkedView(call.backend), draft.object)
   await slices.pauseIfDue()
   return draft
 }

@@ -155,7 +155,9 @@ function targetOf(
 function podAt(state: State, namespace: string, listed: ListedAddress): AllocationView | undefined {
   const { view } = state
   const byAddress = state.once(`pods by address ${namespace}`, () => {
-    const live = jobIdsIn(state, namespace)
+    const jobs = jobIdsIn(state, namespace)
+    state.requireJobs(jobs)
+    const live = jobs
       .flatMap((job) => view.allocations({ job }))
       .filter((each) => each.state !== 'lost' && !isEnded(each.state))
       .sort((a, b) => Number(a.state === 'running') - Number(b.state === 'running'))

@@ -16,6 +16,7 @@ import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
+import { checkedView, requireLoaded, scopesOfJobs } from '../../shared/checked-view.ts'
 import { isEqual } from '../../shared/json.ts'
 import type { KubeObject } from '../objects/object.ts'
 import type { Wish } from '../rbac/rules.ts'
@@ -29,18 +30,30 @@ export type Served = readonly Wish[] | ((state: State) => readonly Wish[])
 
 export class State {
   readonly backend: Backend
+  /** A read of allocations may throw `NotLoaded`. See shared/checked-view.ts. */
   readonly view: ClusterView
   readonly now: Millis
   readonly documents: Documents
   readonly #served: Served
   readonly #computed = new Map<string, unknown>()
 
-  constructor(backend: Backend, documents: Documents, served: Served) {
+  constructor(backend: Backend, documents: Documents, served: Served, view = checkedView(backend)) {
     this.backend = backend
     this.#served = served
-    this.view = backend.view()
+    this.view = view
     this.now = Math.floor(this.view.time())
-    this.documents = documents.read(this.view)
+    this.documents = documents.read(backend.view())
+  }
+
+  /** The same state with the allocations that this node happens to have. Pods may be missing, and statuses wrong. */
+  get partial(): State {
+    const { backend, documents } = this
+    return this.once('partial', () => new State(backend, documents, this.#served, backend.view()))
+  }
+
+  /** Loads these jobs together. Throws `NotLoaded` until all are here. */
+  requireJobs(jobs: readonly JobId[]): void {
+    requireLoaded(this.backend.interests, scopesOfJobs(jobs))
   }
 
   /** Every verb on every resource that this API serves. */

@@ -3,6 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { callerOf } from '../../../api/auth/caller.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { CallerView } from '../../shared/caller-view.ts'
+import { checkedView } from '../../shared/checked-view.ts'
 
 export interface Call extends Agent {
   readonly request: FastifyRequest
@@ -10,5 +11,5 @@ export interface Call extends Agent {
 }
 
 export function siteOf({ backend, request }: Call): CallerView {
-  return new CallerView(backend.view(), callerOf(request))
+  return new CallerView(checkedView(backend), callerOf(request))
 }

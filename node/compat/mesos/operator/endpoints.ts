@@ -1,6 +1,7 @@
 /** What a master and its agents answer to GET. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Agent } from '../../shared/agent.ts'
+import { whenLoaded } from '../../shared/checked-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { type Call, siteOf } from './call.ts'
@@ -58,10 +59,10 @@ export class Endpoints {
     const { pathname, searchParams: query } = new URL(request.url, 'http://master')
     const whole = pathname.replace(/\/+/g, '/').replace(/(\.json|\/)$/, '')
     const [, member, rest = ''] = /^\/(?:slave|agent)\/([^/]+)(\/.*)$/.exec(whole) ?? []
-    if (member !== undefined && rest === '/state') return agentState(call, member)
+    if (member !== undefined && rest === '/state') return whenLoaded(() => agentState(call, member))
     const path = whole.replace(/^(\/mesos(?=\/))?(\/master(?=\/))?/, '')
     const endpoint = member === undefined ? endpoints[path] : files[rest]
-    if (endpoint !== undefined) return endpoint(call, query)
+    if (endpoint !== undefined) return whenLoaded(() => endpoint(call, query))
     if (!path.startsWith('/api/v1')) throw new Refusal(404, `Starling does not serve ${whole}.`)
     reply.header('allow', 'POST')
     throw new Refusal(405, `Expecting one of { 'POST' }, but received '${request.method}'`)

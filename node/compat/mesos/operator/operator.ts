@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { operationsIn, uuidOfOperation } from '../../../../protocol/frameworks/operations.ts'
 import type { Agent } from '../../shared/agent.ts'
 import type { CallerView } from '../../shared/caller-view.ts'
+import { whenLoaded } from '../../shared/checked-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { shownOperation } from '../translate/reserved.ts'
@@ -162,7 +163,7 @@ export class Operator {
       const [, way = ''] = otherWays.find(([words]) => words.test(type)) ?? []
       throw new Refusal(501, `Starling does not take the call ${type}. ${way}`.trim())
     }
-    const response = { type, [type.toLowerCase()]: await read(call, sent) }
+    const response = { type, [type.toLowerCase()]: await whenLoaded(() => read(call, sent)) }
     return reply.type(accepted).send(responses.encode(response, accepted))
   }
 

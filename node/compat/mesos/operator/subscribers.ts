@@ -9,6 +9,7 @@ import { restMs } from '../../../base/rest.ts'
 import { forEachInSlices } from '../../../base/slices.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { CallerView } from '../../shared/caller-view.ts'
+import { changeMarkOf, checkedView, isNotReady, whenLoaded } from '../../shared/checked-view.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { codecOf } from '../wire/codec.ts'
 import { EventStream } from '../wire/event-stream.ts'
@@ -62,7 +63,6 @@ export class Subscribers {
         503,
         'Too many clients are streaming the events of this agent. Ask another one.',
       )
-    const stream = new EventStream(reply, events)
     const caller = callerOf(request)
     const key = JSON.stringify(caller.folders)
     const nothing = { agents: [], frameworks: [], tasks: [], executors: [] }
@@ -73,6 +73,7 @@ export class Subscribers {
       mark: '',
     }
     await this.#tell(audience)
+    const stream = new EventStream(reply, events)
     audience.streams.add(stream)
     this.#audiences.set(key, audience)
     const heart = setInterval(() => stream.send({ type: 'HEARTBEAT' }), heartbeatMs)
@@ -92,7 +93,8 @@ export class Subscribers {
 
   async #reconcile(): Promise<Result> {
     const began = performance.now()
-    for (const audience of this.#audiences.values()) await this.#tell(audience)
+    for (const audience of this.#audiences.values())
+      await this.#tell(audience).catch((error) => endIfNotReady(audience, error))
     const requeueAfterMs = Math.max(
       lookEveryMs,
       restMs(performance.now() - began, pauseFactor, 60_000),
@@ -101,14 +103,20 @@ export class Subscribers {
   }
 
   async #tell(audience: Audience): Promise<void> {
-    const view = this.#agent.backend.view()
-    const mark = view.digest() + view.nodeBriefs().map(({ id, state }) => id + state)
+    const view = checkedView(this.#agent.backend)
+    const mark = changeMarkOf(view) + view.nodeBriefs().map(({ id, state }) => id + state)
     if (mark === audience.mark) return
-    const picture = await pictureOf(new CallerView(view, audience.caller))
+    const picture = await whenLoaded(() => pictureOf(new CallerView(view, audience.caller)))
     const changes = changesBetween(audience.picture, picture, view.time())
     await forEachInSlices(changes, (event) => {
       for (const stream of audience.streams) stream.send(event)
     })
     Object.assign(audience, { picture, mark })
   }
+}
+
+/** A stream without events would say that nothing changes. Its client subscribes again. Throws any other error. */
+function endIfNotReady({ streams }: Audience, error: unknown): void {
+  if (!isNotReady(error)) throw error
+  for (const stream of streams) stream.end()
 }

@@ -46,7 +46,8 @@ export async function readTasks(
     const framework = byKey.get(task.framework)
     return framework ? [launchedTask(site, framework, task)] : []
   })
-  const ofJobs = await reading.flatMap(view.placedJobIds(), (job, site) => {
+  const jobs = new Set([...view.placedJobIds(), ...view.shardedJobs({ prefix: '' })].sort())
+  const ofJobs = await reading.flatMap(jobs, (job, site) => {
     const framework = site.sees(job) && builtInFrameworkOf(site, job)
     if (!framework) return []
     return ownAllocations(view, job)

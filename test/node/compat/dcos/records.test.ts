@@ -3,6 +3,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { everything, setCaller } from '../../../../node/api/auth/caller.ts'
+import { Interests } from '../../../../node/cluster/interests.ts'
 import { wholeSite } from '../../../../node/compat/dcos/marathon/happening.ts'
 import { readDeployments } from '../../../../node/compat/dcos/marathon/progress.ts'
 import { planWrite } from '../../../../node/compat/dcos/store/plan.ts'
@@ -36,7 +37,9 @@ function cluster() {
     )
   }
   write({ cmd: 'serve', cpus: 0.1, backoffFactor: 2, backoffSeconds: 60 }, 'first')
-  const call = { backend: agents.core('a'), request: { raw: {} } }
+  const view = () => agents.core('a').view()
+  const interests = new Interests({ view, tell: (event) => agents.tell('a', event) })
+  const call = { backend: { view, interests }, request: { raw: {} }, progress: {} }
   setCaller(call.request, { name: 'test', ...everything })
   const deployments = async () => [...(await readDeployments(call)).keys()]
   return { agents, site, ask, entry, write, deployments }
