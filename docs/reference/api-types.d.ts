@@ -509,6 +509,11 @@ export interface Routes {
     output: Schemas["Rebalance"]
   }
   "DELETE /v1/rebalance/automatic": { input: object; output: Schemas["Rebalance"] }
+  "GET /v1/shards": { input: { query?: { job?: string } }; output: Schemas["Shards"] }
+  "PUT /v1/shards": {
+    input: { query?: { w?: number }; body: Schemas["ShardSetting"] }
+    output: Schemas["Written"]
+  }
   "GET /openapi.json": { input: object; output: unknown }
 }
 
@@ -3734,7 +3739,7 @@ export interface Schemas {
       cidr: string
       mtu: number
       tunnel: "wireguard" | "none"
-    } | { kind: "isolation"; name: string; isolation: unknown } | { kind: "networkPolicy"; name: string; policy: unknown } | { kind: "preemption"; name: "cluster" } | {
+    } | { kind: "isolation"; name: string; isolation: unknown } | { kind: "networkPolicy"; name: string; policy: unknown } | { kind: "preemption"; name: "cluster" } | { kind: "shards"; name: "cluster"; holders: number } | {
       kind: "rebalancePolicy"
       name: "cluster"
       policy: {
@@ -3791,7 +3796,7 @@ export interface Schemas {
     cidr: string
     mtu: number
     tunnel: "wireguard" | "none"
-  } | { kind: "isolation"; name: string; isolation: unknown } | { kind: "networkPolicy"; name: string; policy: unknown } | { kind: "preemption"; name: "cluster" } | {
+  } | { kind: "isolation"; name: string; isolation: unknown } | { kind: "networkPolicy"; name: string; policy: unknown } | { kind: "preemption"; name: "cluster" } | { kind: "shards"; name: "cluster"; holders: number } | {
     kind: "rebalancePolicy"
     name: "cluster"
     policy: {
@@ -4281,6 +4286,14 @@ export interface Schemas {
     stopFirst?: boolean
     moveVolumes?: boolean
   }
+  Shards: {
+    holders: number | null
+    suspendedBy: string | null
+    jobs: number
+    shardedJobs: number
+    job?: { holders: ReadonlyArray<string> | null; knowledge: string }
+  }
+  ShardSetting: { holders: number | null }
   WhatIf: {
     changes: ReadonlyArray<{ type: "kill"; nodes: ReadonlyArray<string> } | { type: "power-off"; nodes: ReadonlyArray<string> } | { type: "drain"; nodes: ReadonlyArray<string> } | {
       type: "add"

@@ -92,6 +92,12 @@ export function deploymentRoutes(backend: Backend): Route[] {
         return { items: view.deployments(id).map((each) => shownDeployment(each, nameOf)) }
       },
     }),
+    ...decisionRoutes(backend),
+  ]
+}
+
+function decisionRoutes(backend: Backend): Route[] {
+  return [
     ...decisions.map(([verb, summary]) =>
       route({
         method: 'POST',

@@ -153,15 +153,7 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
   let isClosing = false
   const addHooks = (router: FastifyInstance): FastifyInstance => {
     refuseWhenClosing(router, () => isClosing)
-    loadTokenHolders(router, backend)
-    router.addHook('onRequest', (request, reply, done) => {
-      if (peers.has(request.raw.socket as Duplex)) gate.admitAgent(request)
-      else gate.admit(request, reply)
-      done()
-    })
-    router.addHook('preHandler', (request, reply) =>
-      loadScopes(backend, request, reply, () => gate.admitSubject(request)),
-    )
+    admitRequests(router, backend, gate, peers)
     router.addHook('onRequest', (request, reply, done) => {
       if ((request.routeOptions.config as RouteConfig).endless) remember(reply.raw, following)
       done()
@@ -208,6 +200,23 @@ export function createApi(backend: Backend, options: ApiOptions = {}): Api {
       clearTimeout(force)
     },
   }
+}
+
+function admitRequests(
+  router: FastifyInstance,
+  backend: Backend,
+  gate: Gate,
+  peers: ReadonlySet<Duplex>,
+): void {
+  loadTokenHolders(router, backend)
+  router.addHook('onRequest', (request, reply, done) => {
+    if (peers.has(request.raw.socket as Duplex)) gate.admitAgent(request)
+    else gate.admit(request, reply)
+    done()
+  })
+  router.addHook('preHandler', (request, reply) =>
+    loadScopes(backend, request, reply, () => gate.admitSubject(request)),
+  )
 }
 
 function acceptPeer(app: FastifyInstance, stream: Duplex, peers: Set<Duplex>): void {

@@ -1,8 +1,14 @@
 /** The shard setting in words, for the CLI and the console. */
-import type { ShardStatus } from '../features/shards/routes.ts'
 import { counted } from './units.ts'
 
-export function describeShards({ holders, suspendedBy, jobs, shardedJobs }: ShardStatus): string {
+interface Status {
+  readonly holders: number | null
+  readonly suspendedBy: string | null
+  readonly jobs: number
+  readonly shardedJobs: number
+}
+
+export function describeShards({ holders, suspendedBy, jobs, shardedJobs }: Status): string {
   if (holders === null) return 'Shards are off: all nodes hold all allocations.'
   if (suspendedBy === 'older-agent') return 'Shards are suspended until all agents are upgraded.'
   if (suspendedBy !== null)

@@ -2,8 +2,8 @@
 import type { AllocationId, JobId, MemberId } from '../base/id.ts'
 
 /**
- * `stale`: the node had all allocations, and may miss recent changes, as any replica can. `unknown`: it has none or only
- * some. That never means that there are none.
+ * `stale`: the node had all allocations, and may miss recent changes, as any replica can. `unknown`: it has none or
+ * only some. That never means that there are none.
  */
 export type Knowledge = 'complete' | 'stale' | 'unknown'
 

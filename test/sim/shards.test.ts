@@ -164,6 +164,23 @@ shards('the switch in both directions moves the records and restarts nothing', (
   assert.is(cluster.metrics.starts.tasks, 6)
 })
 
+shards('a large job stops in waves', () => {
+  const cluster = new Cluster()
+  const small = [{ ...tasks[0], resources: { cpu: 10, memory: 16 } }]
+  cluster.submit({ count: 300, tasks: small }, 15)
+  const running = () =>
+    cluster.machines
+      .flatMap(({ id, core }) => core.view().allocations({ member: id }))
+      .filter(({ state }) => state === 'running').length
+  const counts = [running()]
+  cluster.up()[0].request({ type: 'delete-job', job: 'web', ifMatch: null, copies: null }, () => {})
+  for (const ms of [80, 100, 100]) {
+    cluster.run(ms * 1000)
+    counts.push(running())
+  }
+  assert.equal(counts, [300, 200, 100, 0])
+})
+
 const readers = {
   'a job that needs it': (cluster) => cluster.submit({ id: 'client', needs: ['web'] }),
   preemption: (cluster) => cluster.ask({ type: 'set-preemption', isOn: true }),

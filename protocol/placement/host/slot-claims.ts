@@ -26,6 +26,7 @@ import {
   winnerOfSlot,
 } from './rivals.ts'
 import { stopReason } from './self-stop.ts'
+import { StopWaves } from './stop-waves.ts'
 import { type Judgement, UnknownJobs } from './unknown-jobs.ts'
 
 export interface SlotClaimsInit extends RivalSources {
@@ -53,6 +54,7 @@ export class SlotClaims {
   /** For each allocation that has won against a rival: when it gives way, or null while it still wins. */
   readonly #givesWayAt = new SparseMap<AllocationId, Millis | null>()
   readonly #unknownJobs: UnknownJobs
+  readonly #waves = new StopWaves()
 
   constructor(init: SlotClaimsInit) {
     this.#init = init
@@ -70,6 +72,7 @@ export class SlotClaims {
 
   forget(id: AllocationId): void {
     this.#saidEnded.delete(id)
+    this.#waves.forget(id)
     this.#givesWayAt.delete(id)
   }
 
@@ -93,7 +96,7 @@ export class SlotClaims {
     // Its turn also depends on the records of other nodes, which do not touch this allocation.
     if (hasOldAddresses) judgement.judgeAgainAt(now + reviewMs)
     const winner = hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined
-    return stopReason(body, {
+    const reason = stopReason(body, {
       job,
       isJobGone: this.#unknownJobs.isGone(body.job, judgement),
       ineligible: isSystem ? hooks.ineligible(job.spec, now) : undefined,
@@ -111,6 +114,10 @@ export class SlotClaims {
       needsProof: job !== undefined && needsProof(job, { member: context.self, body }, inventory),
       endsWithAgent: this.#endsWithAgent(job, body, judgement),
     })
+    const dueAt = this.#waves.dueAt(body, reason, job?.count ?? 0, now)
+    if (now >= dueAt) return reason
+    judgement.judgeAgainAt(dueAt)
+    return undefined
   }
 
   /**

@@ -1,11 +1,15 @@
 /** With shards, a node that holds nothing of a job answers like one that holds all of it. */
+import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { AccountTokens } from '../../../node/cluster/identity/account-token.ts'
+import { createSeal } from '../../../node/cluster/identity/identity.ts'
 import { adviceRoutes } from '../../../node/features/advice/routes.ts'
 import { shardRoutes } from '../../../node/features/shards/routes.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
 import { planPools } from '../../../protocol/placement/pools/plan.ts'
 import { poolLabel } from '../../../protocol/placement/pools/pool.ts'
+import { keyOf } from '../../../scripts/testbed/network-members.ts'
 import { TestBackend } from './backend.ts'
 import { memberNamed, nameOf, TestCluster } from './cluster.ts'
 import { type Running, serve, webJob } from './fixture.ts'
@@ -143,6 +147,21 @@ shards('a pool does not take a host of unknown allocations for empty', () => {
     empty.map(({ id }) => nameOf(id)),
     [reader],
   )
+})
+
+shards('the token of a pod works on a node that does not hold the pod', async () => {
+  const key = await keyOf(1)
+  const self = peerIdFromPrivateKey(key).toString()
+  const accounts = new AccountTokens({ self, seal: createSeal(self, key), isTrusted: () => true })
+  api.backend.accounts = accounts
+  const statusWith = async (allocation) => {
+    const token = accounts.sign({ namespace: 'shop', name: 'robot', allocation })
+    return (await api.ask('GET', '/v1/jobs', undefined, { authorization: `Bearer ${token}` }))
+      .status
+  }
+  // The account has no role.
+  assert.is(await statusWith(instance.body.id), 403)
+  assert.is(await statusWith('shop_web.0.00000000'), 401)
 })
 
 shards('a subscription reports no old records as events', async () => {

@@ -8,6 +8,7 @@ import type {
   Knock,
   Patient,
 } from '../../../../node/features/doctor/rules/facts.ts'
+import { shardRules } from '../../../../node/features/doctor/rules/shards.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { noResources } from '../../../../protocol/records/job/resources.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
@@ -209,5 +210,24 @@ for (const [cause, absence] of absences)
     const usual = { api: 'http://a:1', knocked: 'refused', failure: 'no' } as const
     assert.is(judgeAbsence({ ...usual, ...absence }).cause, cause)
   })
+
+rules(
+  'shards are advised for many instances on many nodes, and their troubles are reported',
+  () => {
+    const causes = (size, count, changes = {}) => {
+      const nodes = Array.from({ length: size }, (_, i) => patient(i, {}))
+      const jobs = [{ spec: { type: 'service' }, count }]
+      const facts = { nodes, jobs, shards: { holders: null, suspendedBy: null }, ...changes }
+      return shardRules.flatMap((rule) => rule(facts)).map(({ cause }) => cause)
+    }
+    assert.equal(causes(20, 20_000), ['shards-advised'])
+    assert.equal([...causes(19, 20_000), ...causes(20, 19_999)], [])
+    assert.equal(causes(20, 20_000, { shards: { holders: 3, suspendedBy: null } }), [])
+    assert.equal(causes(3, 1, { shards: { holders: 3, suspendedBy: 'older-agent' } }), [
+      'shards-suspended',
+    ])
+    assert.equal(causes(3, 1, { unknownJobs: ['web'] }), ['shards-unavailable'])
+  },
+)
 
 rules.run()
