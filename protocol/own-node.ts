@@ -19,7 +19,7 @@ export interface OwnNodeParts {
   readonly placement: Placement
 }
 
-type OwnBlock = Pick<NodeBody, 'block' | 'lacksBlock'>
+type OwnBlock = Pick<NodeBody, 'block' | 'lacksBlock' | 'usesMeshInShards'>
 
 export class OwnNode {
   readonly #parts: OwnNodeParts
@@ -116,13 +116,24 @@ export class OwnNode {
 
   /** Replaces what the record says about this node's block of mesh addresses. */
   setBlock(block: OwnBlock, now: Millis): void {
-    this.write(now, block)
+    const { usesMeshInShards } = this.#heldBlock()
+    this.write(now, { ...block, ...(usesMeshInShards && { usesMeshInShards }) })
+  }
+
+  setUsesMeshInShards(usesMeshInShards: boolean, now: Millis): void {
+    const { usesMeshInShards: _, ...block } = this.#heldBlock()
+    this.write(now, { ...block, ...(usesMeshInShards && { usesMeshInShards }) })
   }
 
   /** The claim is only in the record, so it outlasts a restart. */
   #heldBlock(): OwnBlock {
-    const { block, lacksBlock } = (this.#parts.replica.value(this.#key) ?? {}) as OwnBlock
-    return { ...(block && { block }), ...(lacksBlock && { lacksBlock }) }
+    const held = (this.#parts.replica.value(this.#key) ?? {}) as OwnBlock
+    const { block, lacksBlock, usesMeshInShards } = held
+    return {
+      ...(block && { block }),
+      ...(lacksBlock && { lacksBlock }),
+      ...(usesMeshInShards && { usesMeshInShards }),
+    }
   }
 
   write(now: Millis, block = this.#heldBlock()): void {
@@ -132,7 +143,7 @@ export class OwnNode {
     const troubles = [behindCondition.message, ...(this.#body.troubles ?? [])].slice(0, troublesMax)
     const behind = this.#isBehind && { isBehind: true, troubles }
     const disk = this.#wasRolledBack && { wasRolledBack: true }
-    const { block: _, lacksBlock: __, ...said } = this.#body
+    const { block: _, lacksBlock: __, usesMeshInShards: ___, ...said } = this.#body
     const body = {
       ...said,
       ...clock,

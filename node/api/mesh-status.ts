@@ -1,6 +1,7 @@
 /** The status of the mesh for people: its setting, the part of each node, and how far the instances have changed. */
 import { isPresent } from '../../protocol/base/member-state.ts'
 import { boolean, type Infer, list, literal, nullable, object } from '../../protocol/base/schema.ts'
+import type { MeshUse } from '../../protocol/contract/mesh.ts'
 import type { ClusterView, NodeBrief } from '../../protocol/contract/view.ts'
 import { conditionOf } from '../../protocol/records/condition.ts'
 import { lacksFor, meshDefaults, tunnelKinds } from '../../protocol/records/mesh.ts'
@@ -50,7 +51,7 @@ export type MeshNode = Infer<typeof nodeSchema>
 
 export function meshStatus(view: ClusterView): MeshStatus {
   const { isOn: on = false, cidr, mtu, tunnel } = { ...meshDefaults, ...view.meshSetting() }
-  const { meshed: mesh, plain } = view.meshUse()
+  const { meshed: mesh, plain } = useIn(view)
   const outdated = view.meshOutdated()
   const awaited = new Set(view.meshAwaits())
   const nodeOf = (node: NodeBrief): MeshNode => {
@@ -78,6 +79,12 @@ export function meshStatus(view: ClusterView): MeshStatus {
       .filter(({ state }) => state !== 'left')
       .map(nodeOf),
   }
+}
+
+/** If the mesh was never on, the totals of the nodes make up for sharded records. */
+function useIn(view: ClusterView): MeshUse {
+  if (view.meshSetting() !== undefined || view.shards().holders === null) return view.meshUse()
+  return { meshed: 0, plain: view.nodes().reduce((sum, { instances }) => sum + instances, 0) }
 }
 
 function stateOfNode(

@@ -14,6 +14,7 @@ import { meshKey, meshReadyKey } from '../placement/state/mesh.ts'
 import { freeBlock } from './free-block.ts'
 import { Releases } from './releases.ts'
 import { isAwaited } from './start.ts'
+import { useOn } from './use.ts'
 
 /** The end of the first sync is no event, so a member that waits for it looks again after this time. */
 const syncPollMs = 200
@@ -24,11 +25,12 @@ const turnMs = 1000
 /** A forced start waits no longer than this for a node that could run the mesh. */
 const forcedWaitMs = 30_000
 
-type KeeperParts = Pick<Parts, 'replica' | 'membership' | 'placement' | 'timekeeper'>
+type KeeperParts = Pick<Parts, 'replica' | 'membership' | 'placement' | 'timekeeper' | 'shards'>
+type KeeperNode = Pick<OwnNode, 'setBlock' | 'setUsesMeshInShards'>
 
 export class MeshKeeper {
   readonly #parts: KeeperParts
-  readonly #node: Pick<OwnNode, 'setBlock'>
+  readonly #node: KeeperNode
   readonly #releases: Releases
   #lookAt: Millis | undefined
   /** Set while the range is full. */
@@ -38,11 +40,7 @@ export class MeshKeeper {
   /** When it is this member's turn to record that the tunnels are up. */
   #turnAt: Millis | undefined
 
-  constructor(
-    parts: KeeperParts,
-    node: Pick<OwnNode, 'setBlock'>,
-    config: Pick<Config, 'memberRetentionMs'>,
-  ) {
+  constructor(parts: KeeperParts, node: KeeperNode, config: Pick<Config, 'memberRetentionMs'>) {
     this.#parts = parts
     this.#node = node
     this.#releases = new Releases(parts, config)
@@ -64,6 +62,7 @@ export class MeshKeeper {
     }
     if (this.#releases.settle(now)) return true
     if (mesh.isRevoked(replica.self) || inventory.node(replica.self) === undefined) return false
+    if (this.#recordShardedUse(now)) return true
     const needsBlock = mesh.blockOf(replica.self) === undefined
     const isStarting = mesh.setting.isOn && !mesh.isReady
     if (!isStarting) this.#turnAt = undefined
@@ -72,6 +71,19 @@ export class MeshKeeper {
     if (this.#mayWrite()) return needsBlock ? this.#claim(now) : this.#recordStart(now)
     this.#lookAt = now + syncPollMs
     return false
+  }
+
+  /** After `mesh off`, the other nodes keep their tunnels until this member has withdrawn the flag. */
+  #recordShardedUse(now: Millis): boolean {
+    const { replica, placement, shards } = this.#parts
+    const { inventory } = placement
+    const wasUsed = inventory.node(replica.self)!.usesMeshInShards === true
+    if (!(wasUsed || shards.isInUse) || replica.storageFailed) return false
+    const isUsed =
+      inventory.mesh.setting!.isOn || useOn(inventory.allocationsOn(replica.self)).meshed > 0
+    if (isUsed === wasUsed) return false
+    this.#node.setUsesMeshInShards(isUsed, now)
+    return true
   }
 
   /** Before its first sync a member may not know all claims. One that is alone has nobody to ask. */
@@ -126,7 +138,9 @@ export class MeshKeeper {
     const { replica, membership, placement, timekeeper } = this.#parts
     const { inventory } = placement
     const isLate = (member: MemberId | undefined) =>
-      member !== undefined && isPresent(membership.stateOf(member)) && isAwaited(member, inventory)
+      member !== undefined &&
+      isPresent(membership.stateOf(member)) &&
+      isAwaited(member, inventory, replica)
     if (!isLate(this.#awaited)) this.#awaited = membership.census.present().find(isLate)
     if (this.#awaited === undefined) return false
     if (!inventory.mesh.setting!.isForced) return true

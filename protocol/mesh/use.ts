@@ -14,7 +14,10 @@ export const useOn = remembered((allocations: readonly Placed[]): MeshUse => {
   return { meshed, plain: running.length - meshed }
 })
 
-/** The tasks of an agent that restarts still run. Those of a node that is down do not count. */
+/**
+ * The tasks of an agent that restarts still run. Those of a node that is down do not count. With shards the counts are
+ * lower bounds, but after `mesh off` each node that still uses the mesh counts at least once.
+ */
 export function meshUse(
   inventory: Inventory,
   stateOf: (member: MemberId) => MemberState | undefined,
@@ -23,9 +26,14 @@ export function meshUse(
   const mayRun = (member: MemberId): boolean =>
     isPresent(stateOf(member)) || (inventory.node(member)?.awayUntil ?? 0) > time
   const total = { meshed: 0, plain: 0 }
-  for (const member of inventory.hostIds().filter(mayRun)) {
+  const stillUses = (member: MemberId): boolean => inventory.node(member)?.usesMeshInShards === true
+  const flagged = new Set(
+    inventory.mesh.setting?.isOn === false ? inventory.nodeIds().filter(stillUses) : [],
+  )
+  for (const member of new Set([...inventory.hostIds(), ...flagged])) {
+    if (!mayRun(member)) continue
     const { meshed, plain } = useOn(inventory.allocationsOn(member))
-    total.meshed += meshed
+    total.meshed += Math.max(meshed, flagged.has(member) ? 1 : 0)
     total.plain += plain
   }
   return total

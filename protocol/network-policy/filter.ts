@@ -244,7 +244,8 @@ function targetsIn(folder: Folder, { peers, ports }: Rule, own: string): string[
         if (address !== undefined) note(destinationOf(address, port.protocol, port.inside), true)
       }
     }
-    const areAll = isSelected || (instances.length > 0 && instances.every(isInRange))
+    const areAll =
+      isSelected || (!workload.isPartial && instances.length > 0 && instances.every(isInRange))
     for (const { address, port, target, leadsOutside } of entrances) {
       const isAllowed = areAll && !leadsOutside && selectsPort(ports, target)
       if (address !== undefined) note(destinationOf(address, target.protocol, port), isAllowed)

@@ -2,7 +2,7 @@
 
 import { remembered } from '../base/remembered.ts'
 import { anyFolder, type Peer, type PortRange } from '../records/job/network.ts'
-import { contains, type Ipv4Range, parseAddress } from '../records/mesh-range.ts'
+import { contains, type Ipv4Range, overlaps, parseAddress } from '../records/mesh-range.ts'
 import { meets, requirementsOf } from './labels.ts'
 import type { Folder, TaskPort, Workload } from './workload.ts'
 
@@ -28,6 +28,12 @@ export function selectsAddress(peer: Peer, address: string): boolean {
   const [whole, ...excepted] = rangesOf(peer)
   const isIn = (range: Ipv4Range): boolean => contains(range, { first, size: 1 })
   return isIn(whole!) && !excepted.some(isIn)
+}
+
+/** Whether a peer with a `cidr` may select an address of the range. */
+export function selectsPartOf(peer: Peer, range: Ipv4Range): boolean {
+  const [whole, ...excepted] = rangesOf(peer)
+  return overlaps(whole!, range) && !excepted.some((each) => contains(each, range))
 }
 
 /** The address of a range may have bits set behind its prefix. They are ignored. */

@@ -1,12 +1,15 @@
 /** Reads from the view of the cluster what network policies need to know about a job. */
 import type { JobId } from '../base/id.ts'
+import type { Knowledge } from '../contract/shards.ts'
 import type { AllocationView, ClusterView } from '../contract/view.ts'
 import { hashesOf, isHashOf } from '../placement/job/spec-hash.ts'
 import { type AllocationBody, isEnded } from '../records/allocation.ts'
+import { instanceFlags } from '../records/instance-flags.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { folderOf, jobOfRun } from '../records/job/job-id.ts'
 import { listenPortOf, portInside, portsOfSlot, serviceIn } from '../records/job/service.ts'
 import { isPublished } from '../records/job/task.ts'
+import { entriesOf, hashOfKey } from '../records/kept.ts'
 import { kinds } from '../records/kinds.ts'
 import { parseAddress } from '../records/mesh-range.ts'
 import { policyLabelsOf } from './labels.ts'
@@ -26,7 +29,10 @@ export function readWorkload(
   id: JobId,
   before: Workload | undefined,
 ): Workload | undefined {
-  const running = view.allocations({ job: id }).filter(({ body }) => !isEnded(body.state))
+  const knowledge = view.knowledgeOf(id)
+  const running = view
+    .allocations({ job: id })
+    .filter((each) => !isEnded(each.body.state) && holdsItsAddress(view, each, knowledge))
   const spec = view.specs(id)?.activeSpec
   const instances = running.map((each) => instanceOf(view, each, spec))
   if (spec !== undefined)
@@ -35,6 +41,7 @@ export function readWorkload(
       labels: policyLabelsOf(spec),
       restrictions: restrictionsOf(spec, view),
       instances,
+      ...(knowledge === 'unknown' && { isPartial: true }),
       entrances: [
         ...serviceEntrances(view, spec),
         ...writtenEntrances(view, id),
@@ -47,6 +54,25 @@ export function readWorkload(
     a.address === b.address && a.host === b.host && a.ports[0]?.host === b.ports[0]?.host
   const known = instances.map((each) => before.instances.find((old) => isSame(old, each)) ?? each)
   return { ...before, instances: known }
+}
+
+/**
+ * A sharded record that gets no updates may name an address that another job has by now. The host's list reaches all
+ * nodes, and tells which instances have ended. Of an unknown job, only those count that the list confirms.
+ */
+function holdsItsAddress(
+  view: ClusterView,
+  { member, body }: AllocationView,
+  knowledge: Knowledge,
+): boolean {
+  if (knowledge === 'complete' || member === view.self) return true
+  const key = kinds.allocation.key(member, body.id)
+  const record = view.record(key)
+  if (record?.shard === undefined) return true
+  const list = kinds.kept.read(view.record(kinds.kept.key(member))?.body ?? null)
+  const listed = list && entriesOf(list, record.shard).find((each) => each.key === hashOfKey(key))
+  if (listed === undefined) return knowledge === 'stale'
+  return listed.stamp <= record.stamp || (listed.flags & instanceFlags.live) !== 0
 }
 
 /** Nobody knows the labels of this job, so it is closed if its folder has any restriction. */
@@ -91,7 +117,7 @@ function versionOf(view: ClusterView, body: AllocationBody, active?: JobSpec): J
   return active
 }
 
-function portNamed(
+export function portNamed(
   tasks: JobSpec['tasks'],
   name: string,
 ): (TaskPort & Pick<InstancePort, 'isPublished' | 'isBound'>) | undefined {

@@ -47,6 +47,8 @@ export interface Workload {
   readonly labels: Labels
   readonly restrictions: Restrictions
   readonly instances: readonly Instance[]
+  /** Shards keep some of its instances from this node. */
+  readonly isPartial?: true
   readonly entrances: readonly Entrance[]
 }
 

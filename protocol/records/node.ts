@@ -103,6 +103,8 @@ export interface NodeBody {
   readonly block?: BlockClaim | undefined
   /** It has found no free block in the range. Left out otherwise. */
   readonly lacksBlock?: boolean | undefined
+  /** It may run instances with mesh addresses whose records are sharded, so that most nodes do not see them. */
+  readonly usesMeshInShards?: boolean | undefined
   readonly version: string
   /** The commit that its agent was built from, for people. Left out if it is not known, and by older agents. */
   readonly commit?: string | undefined
@@ -173,6 +175,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     mesh: optional(nodeMeshSchema),
     block: optional(blockClaimSchema),
     lacksBlock: optional(boolean()),
+    usesMeshInShards: optional(boolean()),
     version: text({ max: 256 }),
     commit: optional(text({ max: 64 })),
     platform: optional(text({ max: 64 })),

@@ -7,12 +7,20 @@ import type { AllocationBody } from '../records/allocation.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { fixedPorts, slotResources, stablePortNames } from '../records/job/job.ts'
 import type { Resources } from '../records/job/resources.ts'
+import { kinds } from '../records/kinds.ts'
+import { instancePrefix, servicePrefix } from '../records/service-documents.ts'
 
-/** Preemption, rebalancing and the mesh read the allocations of all jobs. */
+/** Preemption and rebalancing read the allocations of all jobs. */
 export function readsAllAllocations({ inventory, steward }: Placement): boolean {
   const { isPreempting, isLending } = steward.scarcity.rules
-  if (isPreempting || isLending) return true
-  return inventory.rebalance.isActive || inventory.mesh.setting !== undefined
+  return isPreempting || isLending || inventory.rebalance.isActive
+}
+
+/** Whether a change of this record, which is no job's, may change `canShardJob`. */
+export function concernsPolicy(key: string): boolean {
+  if (!kinds.document.isKindOf(key)) return kinds.quota.isKindOf(key)
+  const [name] = kinds.document.idsOf(key)
+  return name.startsWith(servicePrefix) || name.startsWith(instancePrefix)
 }
 
 export function canShardJob({ id, spec }: Job, placement: Placement, config: Config): boolean {
@@ -24,6 +32,8 @@ export function canShardJob({ id, spec }: Job, placement: Placement, config: Con
   // The first compares whole nodes. The second keeps voters from retiring an absent node.
   if (spec.onHeal === 'best-score' || durationMs(spec.lostAfter) >= config.memberRetentionMs)
     return false
+  // Every node opens ports and writes firewall rules for these instances, before a client asks for them.
+  if (spec.slotAddresses || placement.inventory.written.servicesOf(id).length > 0) return false
   const [dependent] = placement.inventory.dependentsOf(id)
   return dependent === undefined && placement.steward.scarcity.rules.quotasOf(id).length === 0
 }

@@ -24,7 +24,7 @@ import { ShardExchange } from './exchange.ts'
 import { chooseHolders } from './holders.ts'
 import { Lists } from './lists.ts'
 import { OwnList } from './own-list.ts'
-import { canShardAllocation, canShardJob, readsAllAllocations } from './policy.ts'
+import { canShardAllocation, canShardJob, concernsPolicy, readsAllAllocations } from './policy.ts'
 import { holdersIn, shardsKey } from './setting.ts'
 
 /** After the switch back, the records of absent hosts stay sharded until those return. */
@@ -164,7 +164,7 @@ export class Shards implements ShardFacts {
     for (const key of keys) {
       if (key === shardsKey) this.#onSetting(now)
       else if (kinds.kept.isKindOf(key)) this.#onList(key, now)
-      else if (this.#wasOn && kinds.quota.isKindOf(key)) this.use().own.onPolicyChanged(now)
+      else if (this.#wasOn && concernsPolicy(key)) this.use().own.onPolicyChanged(now)
     }
     for (const member of change.members) this.#onNodeChanged(member)
     for (const id of change.allocations) {

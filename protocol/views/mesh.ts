@@ -9,14 +9,16 @@ import type { Placement } from '../placement/placement.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { isComingUp, isEnded } from '../records/allocation.ts'
 import { durationMs } from '../records/job/duration.ts'
+import type { Replica } from '../replication/replica.ts'
 
 interface Sources {
   readonly membership: Membership
   readonly placement: Placement
+  readonly replica: Replica
   readonly time: () => Millis
 }
 
-export function viewMesh({ membership, placement, time }: Sources): MeshViews {
+export function viewMesh({ membership, placement, replica, time }: Sources): MeshViews {
   const { inventory } = placement
   const { mesh } = inventory
   const isOutdated = (placed: Placed): boolean => {
@@ -44,7 +46,7 @@ export function viewMesh({ membership, placement, time }: Sources): MeshViews {
     meshUse: () => meshUse(inventory, (member) => membership.stateOf(member), time()),
     meshAwaits: () =>
       mesh.setting?.isOn && !mesh.isReady
-        ? membership.census.present().filter((member) => isAwaited(member, inventory))
+        ? membership.census.present().filter((member) => isAwaited(member, inventory, replica))
         : [],
     meshOutdated: () =>
       present()

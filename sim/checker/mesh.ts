@@ -41,7 +41,7 @@ export class MeshChecker implements TaskWatcher {
     return [
       ...this.#sharedBlocks(up),
       ...this.#sharedAddresses(up),
-      ...this.#wrongEndpoints(view),
+      ...new Set(up.flatMap(({ core }) => this.#wrongEndpoints(core.view()))),
       ...this.#missingBlocks(up, view),
       ...up.flatMap((machine) => this.#outdated(machine, view)),
     ].map((finding) => `S13: ${finding}`)

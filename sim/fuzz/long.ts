@@ -30,7 +30,7 @@ const absences = ['cut', 'cut', 'cut', 'power-off', 'power-off', 'stop-agent', '
 export function drawAnyScenario(seed: number, limits = usualMembers): SeededScenario {
   const isLong = new Random(seed ^ 0x6d6f6e74).chance(1, 3) && !limits.isAboutMesh && !limits.hasNat
   const scenario = (isLong ? drawLongScenario : drawMixedScenario)(seed, limits)
-  return hasShards(seed) && !limits.isAboutMesh ? withShards(scenario) : scenario
+  return hasShards(seed) ? withShards(scenario) : scenario
 }
 
 export function drawLongScenario(seed: number, limits: MixedLimits = usualMembers): SeededScenario {

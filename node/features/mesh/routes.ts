@@ -42,8 +42,11 @@ export function meshRoutes(backend: Backend): Route[] {
       path: '/v1/mesh',
       need: { role: 'read', subject: 'cluster' },
       summary: 'Get the setting and the status of the mesh',
-      answers: { 200: { shape: { name: 'Mesh', schema: statusSchema } } },
-      handle: () => meshStatus(backend.view()),
+      answers: { 200: { shape: { name: 'Mesh', schema: statusSchema } }, ...problemAnswers(503) },
+      async handle() {
+        if (backend.view().meshSetting()) await backend.interests.require({ prefix: '' })
+        return meshStatus(backend.view())
+      },
     }),
     route({
       method: 'PUT',

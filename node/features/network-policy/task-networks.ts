@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { setImmediate } from 'node:timers/promises'
 import PQueue from 'p-queue'
+import type { Scope } from '../../../protocol/contract/shards.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { compileInSteps } from '../../../protocol/network-policy/filter.ts'
@@ -48,7 +49,7 @@ export interface Abilities {
 const noAbilities: Abilities = { hasAddresses: false, enforcesPolicy: false }
 
 export interface TaskNetworksInit
-  extends Pick<Context, 'self' | 'view' | 'runtimes' | 'logger' | 'onChanged'> {
+  extends Pick<Context, 'self' | 'view' | 'backend' | 'runtimes' | 'logger' | 'onChanged'> {
   services(): AddressRange
   readonly host: Host
   loadFolderLabels(): Promise<FolderLabels>
@@ -60,6 +61,8 @@ const tidyMs = 30_000
 /** In a large cluster, the node rests so many times as long as it took to compile its rules. A start does not wait. */
 const restFactor = 10
 const engineMs = 5000
+/** A task waits so long for the jobs that its rules select. Those that are still unknown are denied. */
+const selectedMs = 2000
 const noBridge =
   'the container engine has no Docker bridge, as with Podman or a rootless engine: ' +
   'instances get no mesh address of their own, and jobs under a network policy are refused'
@@ -96,6 +99,8 @@ export class TaskNetworks {
   /** The small items as they were last set, in JSON. */
   readonly #sent = new Map<Part, string>()
   #unenforced: readonly string[] = []
+  /** The sharded jobs whose instances the rules need. */
+  #selected: readonly Scope[] = []
   #failure: string | undefined
   #restUntil = 0
   #retryAt = 0
@@ -150,6 +155,7 @@ export class TaskNetworks {
     const address = spec.docker?.network === 'none' ? undefined : mesh?.address
     if (address === undefined) return {}
     try {
+      await this.#awaitSelected()
       await this.#rules.add(async () => {
         this.#retryAt = 0
         await this.#update()
@@ -171,6 +177,12 @@ export class TaskNetworks {
       const message = `the task's network could not be set up: ${(error as Error).message}`
       throw new RuntimeFailure('network-failed', message, true, error)
     }
+  }
+
+  async #awaitSelected(): Promise<void> {
+    if (this.#init.view().shards().holders === null) return
+    await this.#rules.add(() => this.#update())
+    await this.#init.backend.interests.load(this.#selected, selectedMs)
   }
 
   async #connect(address: string, isContainer: boolean): Promise<TaskNetwork> {
@@ -232,6 +244,10 @@ export class TaskNetworks {
     this.#setup = setup
     if (hasChanged || isNew) this.#isApplied = false
     if (isDue) this.#tidyAt = performance.now() + tidyMs
+    if (hasChanged || isDue) {
+      this.#selected = (await this.#workloads.selected()).map((job) => ({ job }))
+      this.#init.backend.interests.knows(...this.#selected)
+    }
     if (setup === undefined) {
       if (isDue && !this.#isRemoved) await this.#removeAll()
       return

@@ -10,12 +10,13 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Labels } from '../../../protocol/network-policy/labels.ts'
 import { hasRestrictions } from '../../../protocol/network-policy/own-rules.ts'
 import { openEndedPorts, readWorkload } from '../../../protocol/network-policy/read-workload.ts'
+import { selectorOf } from '../../../protocol/network-policy/selected-jobs.ts'
 import type { Folder, Workload } from '../../../protocol/network-policy/workload.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { topFolder } from '../../../protocol/records/network-policy.ts'
 import { byService, serviceOfKey } from '../../../protocol/views/service.ts'
-import { forEachInSlices } from '../../base/slices.ts'
+import { flatMapInSlices, forEachInSlices } from '../../base/slices.ts'
 import { HeldBlocks } from './held-blocks.ts'
 
 /** Returns the labels of a folder, which come from its Kubernetes namespace. */
@@ -62,10 +63,25 @@ export class Workloads {
     })
   }
 
+  /** Resolves with the sharded jobs to which the node has to subscribe, as of the last update. */
+  async selected(): Promise<JobId[]> {
+    const sharded = new Set(this.#isRestricting ? this.#view.shardedJobs({ prefix: '' }) : [])
+    if (sharded.size === 0) return []
+    const folders = this.folders()
+    const selects = selectorOf(this.#view, folders)
+    const all = folders.flatMap((folder) =>
+      folder.workloads.map((workload) => ({ folder, workload })),
+    )
+    return await flatMapInSlices(all, ({ folder, workload }) =>
+      sharded.has(workload.id) && selects(folder, workload) ? [workload.id] : [],
+    )
+  }
+
   /** Resolves with whether anything has changed. Two updates must not overlap. */
   async update(): Promise<boolean> {
     const taken = this.#follower.take()
-    const isQuiet = taken !== undefined && taken.keys.size + taken.members.size === 0
+    const isQuiet =
+      taken !== undefined && taken.keys.size + taken.jobs.size + taken.members.size === 0
     if (isQuiet && this.#isComplete) return false
     const [wasRestricting, wasComplete] = [this.#isRestricting, this.#isComplete]
     this.#isComplete = false

@@ -55,6 +55,16 @@ export class MeshCluster {
     return this.ask({ type: 'set-mesh', isOn: true, copies: 1, ...values }, at)
   }
 
+  /** Keeps the allocations of each job on two nodes. */
+  shard(): void {
+    for (const member of this.agents.network.running()) {
+      const node = { ...this.view(member).nodeBody(member)!, holdsShards: true }
+      this.agents.tell(member, { type: 'node-changed', node })
+    }
+    this.advance(second)
+    this.ask({ type: 'set-shard-holders', holders: 2, copies: 1 })
+  }
+
   submit(spec: object, at: MemberId = 'a'): void {
     const reply = this.ask(
       { type: 'submit-job', spec, mode: 'upsert', ifMatch: null, copies: 1 },
