@@ -3,7 +3,6 @@
 import { readFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { allNodes } from '../../protocol/discovery/holders.ts'
 import type { Backend } from '../api/backend.ts'
 import { askHolder } from '../api/service-changes.ts'
 import { attempt } from '../base/attempt.ts'
@@ -23,7 +22,7 @@ export function createResolver(
   const file = join(settings.data, 'service-answers.json')
   return new Resolver({
     ...links,
-    holders: allNodes,
+    wantRecords: (job) => void links.backend().interests.knows({ job }),
     timers: controllers.timers,
     joins: settings.join.length > 0,
     isNew: !knowsOtherNodes(directory),

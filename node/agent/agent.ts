@@ -50,6 +50,7 @@ import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { addressNews, addressNewsMs } from '../tasks/services/address-news.ts'
 import { findService, resolvedView } from '../tasks/services/find-service.ts'
 import { endpointsFor, peersOf } from '../tasks/services/peers.ts'
+import { requireInstances } from '../tasks/services/require-instances.ts'
 import type { Resolver } from '../tasks/services/resolver/resolver.ts'
 import { servicePlaces, servicesNear } from '../tasks/services/service-variables.ts'
 import { awaitClients } from '../tasks/stopping/await-clients.ts'
@@ -568,6 +569,8 @@ export class Agent {
       node: { name: settings.name, machine },
       taskAccess: this.#taskAccess,
       servicesNear: (job) => servicePlaces(servicesNear(local(), job), virtualIps.isServing),
+      requireInstances: (reader) =>
+        requireInstances(this.view(), this.#resolver, reader, virtualIps.isServing),
       slotAddress: (job, slot) => this.view().slotAddress(job, slot),
       awaitClients: (stop) => awaitClients(this.view(), this.#checks, stop),
       peersOf: (job, task) => peersOf(viewFor(task), job),

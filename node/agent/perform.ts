@@ -60,6 +60,7 @@ import { type Runtime, RuntimeFailure, type TaskRef, taskKey } from '../tasks/ru
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
 import type { Secrets } from '../tasks/secrets/secrets.ts'
 import { asksForPeers } from '../tasks/services/peers.ts'
+import type { InstanceReader } from '../tasks/services/require-instances.ts'
 import { type ServicePlaces, serviceVariables } from '../tasks/services/service-variables.ts'
 import type { FoundService } from '../tasks/templates/functions.ts'
 import type { FeatureSet } from './feature-set.ts'
@@ -83,6 +84,8 @@ export interface World {
   readonly taskAccess: Pick<TaskAccess, 'variablesOf' | 'clusterVariablesOf'>
   /** Returns the variables by which a task finds the services of its folder. */
   servicesNear(job: JobId): ServicePlaces
+  /** Throws while shards keep instances from this node that go into the task's values. */
+  requireInstances(reader: InstanceReader): void
   readonly format1Tasks: Pick<Format1Tasks, 'has'>
   slotAddress(job: JobId, slot: number): string | undefined
   /** Is called when the delay begins. Resolves when the clients of the allocation have left, or had their time. */
@@ -298,6 +301,7 @@ export class Performer {
     const { features, taskAccess, guards, runtimes } = this.#world
     const { id, allocation, sharedGpu, imageDigest, guardedUntil } = effect
     const groupPorts = effect.groupPorts && this.#withAddresses(effect.groupPorts)
+    this.#world.requireInstances({ job: effect.job, task: effect.task, isStarting: true })
     const placed = this.#placed(effect)
     for (const hooks of features.taskHooks) Object.assign(placed, hooks.resolve?.(placed))
     let start = taskStart(placed)
@@ -362,6 +366,8 @@ export class Performer {
       services,
       labels: this.#labelsIn(task),
       findService: (name) => this.#world.findService(effect.job, task, name),
+      requireInstances: () =>
+        this.#world.requireInstances({ job: effect.job, task, isStarting: false }),
     }
     return Object.assign(
       placed,

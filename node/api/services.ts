@@ -6,6 +6,7 @@ import type { EndpointView, ServiceView } from '../../protocol/contract/service.
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { tagsMax } from '../../protocol/records/job/service.ts'
 import { byService } from '../../protocol/views/service.ts'
+import { knowledgeOfAll, shardedJobsOf } from '../../protocol/views/sharded-service.ts'
 import { flatMapInSlices } from '../base/slices.ts'
 import { folder } from '../http/folder-parameter.ts'
 import { type LazyList, lazyPage, listOf } from '../http/page.ts'
@@ -14,7 +15,7 @@ import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { type Route, route, type Shape } from '../http/route.ts'
 import { serviceName } from '../tasks/services/full-names.ts'
 import { nearestFirst } from '../tasks/services/nearest.ts'
-import type { Resolution, Resolved } from '../tasks/services/resolver/resolver.ts'
+import type { Resolution, Resolved } from '../tasks/services/resolver/resolution.ts'
 import { callerOf, requireCovered } from './auth/caller.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
@@ -22,6 +23,7 @@ import { nodeNames } from './find.ts'
 import { subscriptionRoute } from './service-changes.ts'
 import { meantService, noService } from './services/find-service.ts'
 import { targetGroupsShape, targetsOf } from './services/prometheus.ts'
+import { requireEndpoints } from './services/require-endpoints.ts'
 import { ServiceWatches } from './services/watches.ts'
 import { anyText, memberId, whole } from './shapes.ts'
 import { buildIndexes, prefixOf } from './whole-cluster.ts'
@@ -109,7 +111,7 @@ export function serviceRoutes(backend: Backend): Route[] {
       query: { ...paging, folder },
       answers: { 200: { shape: listOf(serviceShape) }, ...problemAnswers(503) },
       async handle({ query, request }) {
-        const origin = requireReplica(backend)
+        requireReplica(backend)
         await buildIndexes(backend.view(), byService)
         const present = presenter(backend.view())
         const view = viewFor(backend, request)
@@ -118,7 +120,13 @@ export function serviceRoutes(backend: Backend): Route[] {
           itemsOf: (name) => serviceAsList(view, name),
           keyOf: ({ name }) => [name],
         }
-        return lazyPage(services, query, (each) => present(each, origin))
+        const names: LazyList<string> = {
+          ...services,
+          itemsOf: (name) => [name],
+          keyOf: (name) => [name],
+        }
+        await requireEndpoints(backend, (await lazyPage(names, query, (name) => name)).items)
+        return lazyPage(services, query, (each) => present(each, originOf(backend, each.name)))
       },
     }),
     route({
@@ -133,9 +141,9 @@ export function serviceRoutes(backend: Backend): Route[] {
         await buildIndexes(backend.view(), byService)
         const view = viewFor(backend, request)
         const nameOf = nodeNames(backend.view())
-        return await flatMapInSlices(view.serviceNames(), (name) =>
-          targetsOf(serviceAsList(view, name), nameOf),
-        )
+        const names = view.serviceNames()
+        await requireEndpoints(backend, names)
+        return await flatMapInSlices(names, (name) => targetsOf(serviceAsList(view, name), nameOf))
       },
     }),
     serviceRoute(backend),
@@ -155,8 +163,15 @@ function requireReplica({ resolver }: Backend): Origin {
   return { source: 'replica', completeness }
 }
 
+function originOf(backend: Backend, name: string): Origin {
+  const [origin, view] = [requireReplica(backend), backend.view()]
+  const knowledge = knowledgeOfAll(view, shardedJobsOf(view, name))
+  if (knowledge === 'unknown') throw notKnownYet(name)
+  return knowledge === 'stale' ? { ...origin, completeness: knowledge } : origin
+}
+
 function notKnownYet(what: string): RequestProblem {
-  const detail = `this node is catching up and does not know ${what} yet; ask again, or ask another`
+  const detail = `this node does not know ${what} yet; ask again, or ask another`
   return new RequestProblem('not-ready', detail)
 }
 
@@ -183,7 +198,7 @@ function serviceRoute(backend: Backend): Route {
     need: { role: 'read', subject: 'own' },
     forTasks: true,
     summary:
-      'Get the endpoints of a service by name, DNS name or virtual IP. A node that is catching up asks a holder',
+      'Get the endpoints of a service by name, DNS name or virtual IP. A node that lacks its records asks a holder',
     query: {
       watch: flag(
         'Send it as a server-sent event, and again after each change, until the client disconnects.',
@@ -198,6 +213,7 @@ function serviceRoute(backend: Backend): Route {
       requireCovered(callerOf(request), name)
       // Holders are asked only by name.
       if (isIPv4(name) && resolver?.isPartial) throw notKnownYet(name)
+      if (resolver === undefined) await requireEndpoints(backend, [name])
       const found = (await resolver?.resolve(name, resolveMs, true)) ?? lookUp(name)
       if (found === 'unknown') throw notKnownYet(name)
       if (found.service === undefined) throw noService(view, name)

@@ -1,9 +1,9 @@
 /** Tells a person where the endpoints of a service come from. */
 
 const notes = {
-  dht: 'This node is catching up. The answer is from a holder that it found in the DHT.',
+  dht: 'This node does not hold the service. The answer is from a holder that it found in the DHT.',
   cache: 'This node reaches no holder. It shows their last answer, which may be stale.',
-  replica: 'This node has not synced with another one, so the answer may be stale.',
+  replica: 'This node may have missed changes, so the answer may be stale.',
 }
 
 /** Undefined in the usual case, and for agents of older releases. */

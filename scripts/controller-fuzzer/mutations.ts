@@ -29,7 +29,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'holder-announcements': {
     subjects: ['lookups'],
     checker: 'progress',
-    edits: [['resolver/holder.ts', 'dht.provide(shard)', '']],
+    edits: [['resolver/announcer.ts', 'dht.provide(allServices)', '']],
   },
   'alert-records': {
     subjects: ['alerts'],

@@ -21,6 +21,8 @@ const long = [
   'e2e/late-changes',
   'e2e/names/activation',
   'e2e/names/joining',
+  'e2e/names/shards',
+  'node/tasks/services/sharded-services',
   'e2e/names/slow-start',
   'e2e/names/stack-releases',
   'e2e/event-history',

@@ -5,7 +5,7 @@
  */
 
 import type { Random } from '../../protocol/base/random.ts'
-import { allNodes, announcersOf } from '../../protocol/discovery/holders.ts'
+import { allServices, announcersOf } from '../../protocol/discovery/holders.ts'
 import { byService } from '../../protocol/views/service.ts'
 import type { Machine } from '../machine/machine.ts'
 import { follow } from '../machine/readers.ts'
@@ -52,7 +52,7 @@ export class Lookups {
     const tasks = (endpoint && byId.get(endpoint.member)?.runtime.running()) ?? []
     if (!tasks.some(({ allocation }) => allocation === endpoint?.allocation)) this.#failed++
     this.#announce()
-    const { providers, walk } = dht.find(machine, allNodes.shardOf(name))
+    const { providers, walk } = dht.find(machine, allServices)
     this.#dhtUs.add(waitedUs + (providers[0]?.atUs ?? walk.endUs))
   }
 
@@ -62,9 +62,7 @@ export class Lookups {
     if (nowUs < this.#announcedAtUs + announceUs) return
     this.#announcedAtUs = nowUs
     const present = machines.flatMap(({ id, isUp }) => (isUp ? id : []))
-    for (const shard of allNodes.shards)
-      for (const member of announcersOf(allNodes, shard, present))
-        dht.provide(byId.get(member)!, shard)
+    for (const member of announcersOf(present)) dht.provide(byId.get(member)!, allServices)
   }
 
   measures(): Pick<Measured, 'lookups' | 'lookups.failed' | 'lookups.p99'> {

@@ -1,4 +1,4 @@
-/** Asks the agent to resolve services, while its table is partial. The answer arrives as a change of the table. */
+/** Asks the agent to resolve what its table lacks. The answer arrives as a change of the table. */
 import { within } from '../../base/within.ts'
 
 /** The usual client asks again after 5 s. */
@@ -16,7 +16,7 @@ export class AgentLookups {
     this.#send = send
   }
 
-  async ask(service: string): Promise<void> {
+  ask(service: string): Promise<void> {
     if (!this.#open.has(service) && this.#open.size < openMax && this.#send(service)) {
       const { promise, resolve } = Promise.withResolvers<void>()
       const answered = within(promise, answerMs, () => {
@@ -24,7 +24,7 @@ export class AgentLookups {
       }).finally(() => this.#open.delete(service))
       this.#open.set(service, { answered, resolve })
     }
-    if (!this.#isSilent) await this.#open.get(service)?.answered
+    return (!this.#isSilent && this.#open.get(service)?.answered) || Promise.resolve()
   }
 
   onAnswered(service: string): void {

@@ -6,13 +6,17 @@
  */
 import { hashText } from '../../../protocol/base/hash.ts'
 import { remembered } from '../../../protocol/base/remembered.ts'
+import type { Demand } from '../../tasks/services/resolver/resolution.ts'
 import type { Metered } from '../autoscale/traffic/metered.ts'
+import { demandIn, type LookUp } from './dns/demands.ts'
 import type { Instance, InstancesByPort, NameTable } from './table.ts'
 
 export type Protocol = 'tcp' | 'udp'
-type BalancedTable = Pick<NameTable, 'self' | 'services' | 'nodes'>
+type BalancedTable = Pick<NameTable, 'self' | 'services' | 'nodes' | 'demands'>
 
 interface Target {
+  readonly name: string
+  readonly demand: Demand | undefined
   readonly instances: readonly Instance[]
   readonly isSticky: boolean
   /** Some instances are to get more than others. */
@@ -35,13 +39,20 @@ export class Balancer {
   #place: Pick<NameTable, 'self' | 'nodes'> = { nodes: {} }
   /** The instances that come last, until a timer takes them out. */
   readonly #distrusted = new Map<string, NodeJS.Timeout>()
+  readonly #lookUp: LookUp | undefined
 
-  update({ self, services, nodes }: BalancedTable): void {
+  constructor(lookUp?: LookUp) {
+    this.#lookUp = lookUp
+  }
+
+  update(table: BalancedTable): void {
+    const { self, services, nodes } = table
     this.#place = { self, nodes }
     this.#targets = new Map()
-    for (const { address, ports, udpPorts = {}, isSticky = false, metered } of services) {
-      this.#addTargets(`tcp ${address}`, ports, { isSticky, metered })
-      this.#addTargets(`udp ${address}`, udpPorts, { isSticky, metered })
+    for (const { name, address, ports, udpPorts = {}, isSticky = false, metered } of services) {
+      const how = { name, demand: demandIn(table, name), isSticky, metered }
+      this.#addTargets(`tcp ${address}`, ports, how)
+      this.#addTargets(`udp ${address}`, udpPorts, how)
     }
   }
 
@@ -61,6 +72,20 @@ export class Balancer {
     return best
   }
 
+  /** To be called for each new client. Returns the lookup for which it has to wait, if there is one. */
+  use(called: string): Promise<void> | undefined {
+    const target = this.#targets.get(called)
+    const lookup = target?.demand && this.#lookUp?.(target.name)
+    const mustWait =
+      target?.demand === 'unknown' && (target.isSticky || target.instances.length === 0)
+    return mustWait ? lookup : undefined
+  }
+
+  /** Whether there may be more instances than the table has. */
+  isUnknown(called: string): boolean {
+    return this.#targets.get(called)?.demand === 'unknown'
+  }
+
   meteredAt(called: string): Metered | undefined {
     return this.#targets.get(called)?.metered
   }
@@ -74,6 +99,7 @@ export class Balancer {
 
   /** Whether the instance is still one that may be called. */
   offers(called: string, instance: Instance): boolean {
+    if (this.isUnknown(called)) return true
     const key = keyOf(instance)
     return this.#targets.get(called)?.instances.some((each) => keyOf(each) === key) ?? false
   }
@@ -97,7 +123,7 @@ export class Balancer {
   #addTargets(
     address: string,
     ports: InstancesByPort,
-    how: Pick<Target, 'isSticky' | 'metered'>,
+    how: Omit<Target, 'instances' | 'isWeighted'>,
   ): void {
     for (const [port, instances] of Object.entries(ports)) {
       const isWeighted = hasWeights(instances)

@@ -17,6 +17,8 @@ const idleMs = 120_000
 const sweepMs = 5000
 /** What a client sends before the socket is ready. What is lost has to be sent again, as always with UDP. */
 const waitingMax = 16
+/** Packets that wait for the lookup of their service. */
+const heldMax = 256
 
 interface Session {
   readonly called: string
@@ -38,6 +40,7 @@ export class DatagramProxy {
   readonly #meters: Meters
   /** By service and client. The one that was silent for longest comes first. */
   readonly #sessions = new Map<string, Session>()
+  #held = 0
 
   constructor(balancer: Balancer, meters = new Meters()) {
     this.#meters = meters
@@ -103,8 +106,17 @@ export class DatagramProxy {
       const metered = this.#balancer.meteredAt(called)
       if (metered !== undefined) this.#meters.of(metered).requests++
       const key = `${called} ${client.address}:${client.port}`
-      const session = this.#sessions.get(key) ?? this.#begin(key, called, client, socket)
-      if (session !== undefined) this.#pass(key, session, packet)
+      const pass = (): void => {
+        const session = this.#sessions.get(key) ?? this.#begin(key, called, client, socket)
+        if (session !== undefined) this.#pass(key, session, packet)
+      }
+      const lookup = this.#held < heldMax && this.#balancer.use(called)
+      if (!lookup || this.#sessions.has(key)) return pass()
+      this.#held++
+      void lookup.then(() => {
+        this.#held--
+        pass()
+      })
     })
   }
 

@@ -91,7 +91,7 @@ export class Feeders {
   /** Returns false if no agent can be asked. */
   lookUp(service: string): boolean {
     const { socket, table } = this.#first() ?? {}
-    if (!table?.isPartial || socket?.writableNeedDrain !== false) return false
+    if (!(table?.isPartial || table?.demands) || socket?.writableNeedDrain !== false) return false
     socket.write(toLine({ lookUp: service }))
     return true
   }

@@ -40,7 +40,7 @@ export class KernelPath {
     this.isWorking = prepare(footprint)
   }
 
-  update(table: Pick<NameTable, 'self' | 'services' | 'nodes'>): void {
+  update(table: Pick<NameTable, 'self' | 'services' | 'nodes' | 'demands'>): void {
     for (const [id, { host, meshHost = host }] of Object.entries(table.nodes))
       for (const address of [host, meshHost]) this.#nodes.set(address, id)
     for (const { ports } of table.services)

@@ -2,7 +2,7 @@
  * The rules of nftables by which the kernel itself sends connections to the instances of a service. It does so only in
  * the easy cases: TCP from programs of the machine's own network, to instances that are all on other nodes and equally
  * far away. All else is for the proxy, to which a connection goes that no rule is about. Only the proxy counts
- * requests.
+ * requests, and reports the use of a sharded service.
  *
  * An instance may have ended a moment ago, or its node. So no client hears that it refuses a connection. The client's
  * machine asks again a second later, as if the answer had been lost. From then on it is the proxy's turn for a while,
@@ -12,15 +12,16 @@
 import { isIPv4 } from 'node:net'
 import type { NftChain, NftTable } from '../host-state/nft-table.ts'
 import { distance, preferred } from './balancer.ts'
+import { demandIn } from './dns/demands.ts'
 import type { Footprint } from './footprint.ts'
 import type { Instance, NameTable } from './table.ts'
 
 /** What the kernel does with a connection, by the address and the port that it is for: `10.96.1.2 . 80`. */
 export type Rules = ReadonlyMap<string, string>
 
-export function rulesFor(names: Pick<NameTable, 'self' | 'services' | 'nodes'>): Rules {
+export function rulesFor(names: Pick<NameTable, 'self' | 'services' | 'nodes' | 'demands'>): Rules {
   const rules = new Map<string, string>()
-  for (const { address, ports, isSticky, metered } of names.services)
+  for (const { name, address, ports, isSticky, metered } of names.services)
     for (const [port, all] of Object.entries(ports)) {
       const instances = preferred(names, all)
       const [nearest = 0, ...others] = instances.map(({ node }) => distance(names, node))
@@ -29,7 +30,7 @@ export function rulesFor(names: Pick<NameTable, 'self' | 'services' | 'nodes'>):
       const isSure = instances.every(
         ({ host, node }) => node !== '' && isIPv4(host) && !names.nodes[node]?.isSuspect,
       )
-      if (!isEasy || isSticky || !isSure || metered) continue
+      if (!isEasy || isSticky || !isSure || metered || demandIn(names, name)) continue
       rules.set(`${address} . ${port}`, destination(instances))
     }
   return rules

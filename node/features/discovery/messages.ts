@@ -86,7 +86,7 @@ export interface HostNews {
   readonly host: FromHost
 }
 
-/** Only an agent whose table `isPartial` gets these. */
+/** Only an agent whose table `isPartial` or has `demands` gets these. */
 export interface Lookup {
   readonly lookUp: string
 }

@@ -49,7 +49,7 @@ export class NamesServer {
   readonly #network: number
   readonly #predecessor: Predecessor | undefined
   readonly #activation: Activation | undefined
-  readonly #balancer = new Balancer()
+  readonly #balancer = new Balancer((service) => this.#lookups.ask(service))
   readonly #meters = new Meters((traffic) => this.#feeders.tellTraffic(traffic))
   readonly #connections = new ServiceProxy(
     this.#balancer,

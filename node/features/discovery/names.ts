@@ -8,12 +8,13 @@ import { connect, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
-import type { JobId } from '../../../protocol/base/id.ts'
+import type { JobId, MemberId } from '../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import { firstIdOf, kinds } from '../../../protocol/records/kinds.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { succeeds } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
@@ -163,6 +164,7 @@ export class Names {
   /** The view must be there. */
   start(): void {
     this.#isStarted = true
+    this.#init.resolver.listen((subject) => subject && this.#reader?.touch(subject))
     if (this.#isTakenOver) this.#knowsOthersBy = performance.now() + acquaintanceMs
     if (this.isExpected) this.#init.controllers.run(this.#table)
     this.follow()
@@ -284,7 +286,10 @@ export class Names {
     if (!this.#knowsOthers()) return this.follow()
     const { resolver } = this.#init
     const [isPartial, resolved] = [resolver.isPartial, [...this.#resolved]]
-    this.#reader ??= new TableReader(() => localView(resolver.routed()))
+    this.#reader ??= new TableReader(
+      () => localView(resolver.routed()),
+      (subject) => resolver.demandOf(subject),
+    )
     const reader = this.#reader
     const changes = await reader.update(resolver.subscribed())
     if (this.#isClosed || reader !== this.#reader) return
@@ -301,9 +306,10 @@ export class Names {
   }
 
   async #lookUp(service: string, asker: Socket): Promise<void> {
-    await this.#init.resolver.resolve(service, resolveMs)
+    await this.#init.resolver.fetch(service, resolveMs)
     if (asker !== this.#socket) return
     this.#resolved.add(service)
+    this.#reader?.touch(service)
     this.#table.enqueue()
   }
 
@@ -504,7 +510,15 @@ async function findOrStandBy(range: AddressRange): Promise<Socket | Standby> {
 
 /** Whether the agent has met all members that run something. */
 export function knowsHosts(view: ClusterView): boolean {
-  return view.hostIds().every((member) => view.memberState(member) !== undefined)
+  const isMet = (member: MemberId): boolean => view.memberState(member) !== undefined
+  const unmet = view
+    .keys(kinds.kept.prefix)
+    .map(firstIdOf)
+    .filter((member) => !isMet(member))
+  return (
+    view.hostIds().every(isMet) &&
+    unmet.every((member) => view.shardedJobs({ member }).length === 0)
+  )
 }
 
 /** Resolves with undefined if nobody listens. */

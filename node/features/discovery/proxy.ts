@@ -95,9 +95,12 @@ export class ServiceProxy {
     const until = performance.now() + Math.max(patienceMs, waitMs())
     let tried: string[] = []
     while (!this.#isFull && performance.now() < until && !client.destroyed) {
+      const lookup = tried.length === 0 && this.#balancer.use(called)
+      if (lookup) await lookup
       const instance = this.#balancer.best(called, caller, tried)
       if (instance === undefined) {
-        if (this.#balancer.best(called, caller) === undefined && waitMs() === 0) return false
+        const mayCome = waitMs() > 0 || this.#balancer.isUnknown(called)
+        if (this.#balancer.best(called, caller) === undefined && !mayCome) return false
         tried = []
         await pause(againMs)
       } else if (await this.#connect(client, instance, meter)) return true

@@ -20,19 +20,32 @@ export function withChanges(table: NameTable, changes: TableChanges): NameTable 
   const old = partsOf(table)
   const now = eachPart((part) => merged(old[part], changes[part])) as unknown as TableParts
   const [services, slots] = [Object.values(now.services), Object.values(now.slots)]
-  const { aliases = {}, ...whole } = { ...table, ...now, services, slots }
-  return Object.keys(aliases).length === 0 ? whole : { ...whole, aliases }
+  const { aliases = {}, demands = {}, ...whole } = { ...table, ...now, services, slots }
+  return {
+    ...whole,
+    ...(Object.keys(aliases).length > 0 && { aliases }),
+    ...(Object.keys(demands).length > 0 && { demands }),
+  }
 }
 
-interface TableParts extends Pick<NameTable, 'resolvers' | 'nodes' | 'jobs' | 'aliases'> {
+interface TableParts
+  extends Pick<NameTable, 'resolvers' | 'nodes' | 'jobs' | 'aliases' | 'demands'> {
   readonly services: { readonly [name: string]: NamedService }
   readonly slots: { readonly [name: string]: NamedService }
 }
 
-function partsOf({ services, slots, resolvers, nodes, jobs, aliases = {} }: NameTable): Parts {
+function partsOf({
+  services,
+  slots,
+  resolvers,
+  nodes,
+  jobs,
+  aliases = {},
+  demands = {},
+}: NameTable): Parts {
   const parts: TableParts = {
     ...{ services: byName(services), slots: byName(slots) },
-    ...{ resolvers, nodes, jobs, aliases },
+    ...{ resolvers, nodes, jobs, aliases, demands },
   }
   return parts as unknown as Parts
 }
@@ -40,7 +53,15 @@ function partsOf({ services, slots, resolvers, nodes, jobs, aliases = {} }: Name
 function eachPart(make: (part: keyof Parts) => Entries): Parts {
   const [services, slots] = [make('services'), make('slots')]
   const [resolvers, nodes, jobs] = [make('resolvers'), make('nodes'), make('jobs')]
-  return { services, slots, resolvers, nodes, jobs, aliases: make('aliases') }
+  return {
+    services,
+    slots,
+    resolvers,
+    nodes,
+    jobs,
+    aliases: make('aliases'),
+    demands: make('demands'),
+  }
 }
 
 function byName(services: readonly NamedService[]): TableParts['services'] {

@@ -5,6 +5,7 @@ import { isSameContent, type Value } from '../../../protocol/base/value.ts'
 import { byPort } from '../../../protocol/commands/node-ports.ts'
 import type { Changes, Follower } from '../../../protocol/contract/changes.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { jobKey, jobOfKey } from '../../../protocol/discovery/holders.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { serviceIn } from '../../../protocol/records/job/service.ts'
@@ -12,6 +13,7 @@ import { kinds } from '../../../protocol/records/kinds.ts'
 import { servicePrefix } from '../../../protocol/records/service-documents.ts'
 import { serviceOfKey } from '../../../protocol/views/service.ts'
 import { forEachInSlices } from '../../base/slices.ts'
+import type { Demand } from '../../tasks/services/resolver/resolution.ts'
 import { aliasNameOf, readAlias, readJob, readNode, readService, toNamed } from './read-table.ts'
 import type { NamedNode, NamedService, NameTable } from './table.ts'
 import type { TableChanges } from './table-changes.ts'
@@ -48,7 +50,10 @@ interface Names {
 
 const noNames: Names = { services: [], slots: [], nodePorts: [] }
 
+type DemandOf = (subject: string) => Demand | undefined
+
 export class TableReader {
+  readonly #demandOf: DemandOf
   readonly #view: () => ClusterView
   readonly #follower: Follower
   readonly #services = new Part<NamedService>()
@@ -57,6 +62,8 @@ export class TableReader {
   readonly #nodes = new Part<NamedNode>()
   readonly #jobs = new Part<NameTable['jobs'][string]>()
   readonly #aliases = new Part<string>()
+  readonly #demands = new Part<Demand>()
+  readonly #touched = new Set<string>()
   readonly #names = new Map<JobId, Names>()
   /** These nodes are there without an agent. That ends at a time, and with no change. */
   readonly #away = new Set<MemberId>()
@@ -64,13 +71,19 @@ export class TableReader {
   #moved: readonly JobId[] = []
   #subscribed: readonly string[] = []
 
-  constructor(view: () => ClusterView) {
+  constructor(view: () => ClusterView, demandOf: DemandOf = () => undefined) {
     this.#view = view
+    this.#demandOf = demandOf
     this.#follower = view().follow()
   }
 
   close(): void {
     this.#follower.close()
+  }
+
+  /** The next update reads this service or `jobKey` again. */
+  touch(subject: string): void {
+    this.#touched.add(subject)
   }
 
   get nodes(): NameTable['nodes'] {
@@ -79,7 +92,7 @@ export class TableReader {
 
   /** Returns the parts of the table that change, as of the last update. */
   parts(): Pick<NameTable, keyof TableChanges> {
-    const aliases = this.#aliases.entries
+    const [aliases, demands] = [this.#aliases.entries, this.#demands.entries]
     return {
       services: [...this.#services.entries.values()],
       slots: [...this.#slots.entries.values()],
@@ -87,6 +100,7 @@ export class TableReader {
       nodes: this.nodes,
       jobs: Object.fromEntries(this.#jobs.entries),
       ...(aliases.size > 0 && { aliases: Object.fromEntries(aliases) }),
+      ...(demands.size > 0 && { demands: Object.fromEntries(demands) }),
     }
   }
 
@@ -106,6 +120,12 @@ export class TableReader {
     const services = new Set([...changes.keys].flatMap((key) => serviceOfKey(key) ?? []))
     for (const name of [...this.#subscribed, ...subscribed]) services.add(name)
     this.#subscribed = subscribed
+    for (const subject of this.#touched) {
+      const job = jobOfKey(subject)
+      if (job === undefined) services.add(subject)
+      else jobs.add(job)
+    }
+    this.#touched.clear()
     // Whether an address is external depends on the mesh, and on the ports of this node's tasks.
     if (changes.jobs.size + changes.members.size > 0)
       for (const name of view.writtenServices()) services.add(name)
@@ -113,14 +133,21 @@ export class TableReader {
     await forEachInSlices(jobs, (job) => {
       for (const name of this.#readJob(view, job)) services.add(name)
     })
-    await forEachInSlices(services, (name) => this.#services.set(name, readService(view, name)))
+    await forEachInSlices(services, (name) => {
+      this.#services.set(name, readService(view, name))
+      this.#demands.set(name, this.#demandOf(name))
+    })
     await forEachInSlices(changes.keys, (key) => this.#readAlias(view, key))
     return this.#takeChanges()
   }
 
   #everything(view: ClusterView): Changes {
     const aliases = [...this.#aliases.entries.keys()].map((name) => `${name}.cname`)
-    const held = [...this.#names.keys(), ...this.#jobs.entries.keys()]
+    const held = [
+      ...this.#names.keys(),
+      ...this.#jobs.entries.keys(),
+      ...[...this.#demands.entries.keys()].flatMap((subject) => jobOfKey(subject) ?? []),
+    ]
     // A job that is gone may have been the last one of its folder.
     for (const folder of [...this.#resolvers.entries.keys()])
       this.#resolvers.set(folder, view.address(resolverOf(folder)))
@@ -168,6 +195,7 @@ export class TableReader {
       id,
       readJob(view, id, slots, (member) => this.#nodes.entries.has(member)),
     )
+    this.#demands.set(jobKey(id), this.#demandOf(jobKey(id)))
     this.#resolvers.set(folderOf(id), view.address(resolverOf(folderOf(id))))
     // A node port may have passed to a service of another job.
     const rivals = [...before.nodePorts, ...after.nodePorts]
@@ -191,6 +219,7 @@ export class TableReader {
       nodes: this.#nodes.takeChanges(),
       jobs: this.#jobs.takeChanges(),
       aliases: this.#aliases.takeChanges(),
+      demands: this.#demands.takeChanges(),
     }
     return Object.values(changes).some((each) => Object.keys(each).length > 0) ? changes : undefined
   }

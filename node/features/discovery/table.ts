@@ -1,6 +1,7 @@
 /** All names and addresses of the cluster, as an agent sees them. */
 
 import type { HostPort } from '../../cluster/network/wire/address.ts'
+import type { Demand } from '../../tasks/services/resolver/resolution.ts'
 import type { Metered } from '../autoscale/traffic/metered.ts'
 
 /** Where one instance is reached. */
@@ -101,6 +102,8 @@ export interface NameTable {
   readonly resolvers: { readonly [folder: string]: string }
   /** By names such as `shop/db`: the other names that they stand for. */
   readonly aliases?: { readonly [name: string]: string }
+  /** By the name of a sharded service, or the `jobKey` of a sharded job: those whose use the agent has to hear of. */
+  readonly demands?: { readonly [subject: string]: Demand }
   /** The nodes that are there, by id. */
   readonly nodes: { readonly [id: string]: NamedNode }
   /** The slots that have addresses of their own, such as `shop/kafka#0`. Their instances need not be healthy. */

@@ -1,8 +1,11 @@
 /** The agent's side of its ingress. It reads the routing table, and tells its processes of each change. */
 
 import { isDeepStrictEqual } from 'node:util'
+import type { ServiceView } from '../../../protocol/contract/service.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
+import { shardedJobsOf } from '../../../protocol/views/sharded-service.ts'
 import type { Context } from '../../api/feature.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
@@ -99,9 +102,12 @@ export class Ingress {
       return { requeueAfterMs: gatherMs }
     const { resolver } = this.#init
     const before = cpuMs()
+    const { routed, unknown } = this.#routedView()
     const table = this.#withOpenPorts(
-      readRoutingTable(localView(resolver.routed(true)), this.#init.routeSource(view)),
+      readRoutingTable(localView(routed), this.#init.routeSource(view)),
     )
+    if (performance.now() < this.#knowsOthersBy && unknown.length > 0)
+      return { requeueAfterMs: this.#knowsOthersBy - performance.now() }
     this.#table = table
     const served = this.#init.settings.proxy === 'haproxy' ? withoutGuardedRoutes(table) : table
     this.#workers.tell({
@@ -114,6 +120,25 @@ export class Ingress {
       ...this.#certificates.read(table.secureHosts, this.#init.settings.certificate),
     })
     this.#notBefore = performance.now() + restFactor * (cpuMs() - before)
+  }
+
+  /** Reading a service subscribes to it. `unknown` collects the sharded ones whose endpoints have not come yet. */
+  #routedView(): { routed: ClusterView; unknown: readonly string[] } {
+    const { resolver, backend, settings } = this.#init
+    const [view, resolved] = [backend.view(), resolver.routed(true)]
+    const unknown: string[] = []
+    const service = (name: string): ServiceView | undefined => {
+      // `withoutGuardedRoutes` compares the endpoints of services, so all must come from the same records.
+      const jobs = settings.proxy === 'haproxy' ? shardedJobsOf(view, name) : []
+      if (jobs.length > 0) {
+        if (jobs.filter((job) => !resolver.knowsJob(job)).length > 0) unknown.push(name)
+        return view.service(name)
+      }
+      const found = resolved.service(name)
+      if (resolver.demandOf(name) === 'unknown') unknown.push(name)
+      return found
+    }
+    return { routed: { ...view, service }, unknown }
   }
 
   #withOpenPorts(table: RoutingTable): RoutingTable {

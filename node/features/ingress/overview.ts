@@ -1,7 +1,9 @@
 /** The routes as people and other proxies get them. It is loaded with the first request. */
 
+import type { ServiceView } from '../../../protocol/contract/service.ts'
 import { takenText, wildcardOver } from '../../../protocol/routing/claims.ts'
 import type { Backend } from '../../api/backend.ts'
+import { requireEndpoints } from '../../api/services/require-endpoints.ts'
 import { buildIndexes } from '../../api/whole-cluster.ts'
 import { compareKeys, type SortKey } from '../../http/page.ts'
 import { failureOf } from './certificates/failures.ts'
@@ -40,6 +42,19 @@ export class Overview {
   /** Does in slices what the first read would do at once. */
   prepare(): Promise<void> {
     return buildIndexes(this.#backend.view(), withRoutes)
+  }
+
+  /** With shards, `routes` and `config` need this first. */
+  async requireEndpoints(): Promise<void> {
+    const view = this.#backend.view()
+    if (view.shardedJobs({ prefix: '' }).length === 0) return
+    const names: string[] = []
+    const service = (name: string): ServiceView | undefined => {
+      names.push(name)
+      return view.service(name)
+    }
+    readRoutingTable({ ...view, service }, this.#routeSource(view))
+    await requireEndpoints(this.#backend, names)
   }
 
   /** They are in the order of their keys. */

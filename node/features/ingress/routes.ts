@@ -10,6 +10,7 @@ import { type HostPort, parseHostPort } from '../../cluster/network/wire/address
 import { folder } from '../../http/folder-parameter.ts'
 import { listOf, page } from '../../http/page.ts'
 import { oneOf, type Parameter, paging } from '../../http/parameter.ts'
+import { problemAnswers } from '../../http/problem.ts'
 import { type Route, route } from '../../http/route.ts'
 import type { IngressSettings } from './settings.ts'
 import type { LoadRouteSource } from './table/read.ts'
@@ -59,7 +60,11 @@ export function ingressRoutes(
     return loaded
   }
   let overview: ReturnType<typeof load> | undefined
-  const open = () => (overview ??= load())
+  const open: typeof load = async () => {
+    overview ??= load()
+    await (await overview).requireEndpoints()
+    return await overview
+  }
   return [
     route({
       method: 'GET',
@@ -67,7 +72,10 @@ export function ingressRoutes(
       need: { role: 'read', subject: 'own' },
       summary: 'List the routes of jobs and Ingress objects, with their errors',
       query: { ...paging, folder },
-      answers: { 200: { shape: listOf({ name: 'Route', schema: shownSchema }) } },
+      answers: {
+        200: { shape: listOf({ name: 'Route', schema: shownSchema }) },
+        ...problemAnswers(503),
+      },
       async handle({ query, request }) {
         const isWanted = ({ name }: ShownRoute) =>
           covers(callerOf(request), name) &&
@@ -96,7 +104,7 @@ export function ingressRoutes(
         https: address("The proxy's HTTPS address. Default: 0.0.0.0:443."),
         certificates,
       },
-      answers: { 200: { mediaType: 'text/plain' } },
+      answers: { 200: { mediaType: 'text/plain' }, ...problemAnswers(503) },
       async handle({ query, reply }) {
         const { proxy = 'haproxy', certificates = '/etc/starling/certificates' } = query
         const { http = { host: '0.0.0.0', port: 80 }, https = { host: '0.0.0.0', port: 443 } } =

@@ -231,6 +231,7 @@ export class TaskFiles {
     const secretFiles = this.#secretFiles
     const placed = this.complete(placedNow())
     updateDirectories(secretFiles.placeOfDirectories(ref), placed)
+    placed.requireInstances?.()
     const texts = textsOf(placed)
     const [before, now] = [await secretFiles.noted(ref), digestsOf(texts)]
     const changed = texts.filter(

@@ -64,6 +64,8 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly labels?: OwnValues
   /** Finds a service of the task's folder, for its templates. */
   readonly findService?: FindService
+  /** Throws if `peers`, `endpoints` or `services` may be incomplete. */
+  readonly requireInstances?: () => void
   /** The values of the variables and secrets that the task names, such as `var.shop/limit`. */
   readonly documents?: OwnValues
   /** The same for its bundles. */

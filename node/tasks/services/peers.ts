@@ -80,21 +80,31 @@ export function endpointsFor(
   job: JobId,
   task: TaskSpec,
 ): { readonly [service: string]: string } {
-  const text = JSON.stringify(task)
-  if (!/\{starling\.endpoints\.|ENDPOINTS_/.test(text)) return {}
-  const isWanted = (service: string) =>
-    text.includes(`{starling.endpoints.${service}}`) ||
-    text.includes(variableOf(`endpoints.${service}`))
   const found = new Map<string, string[]>()
-  const folder = folderOf(job)
-  const near = view.jobIds(folder && `${folder}/`).filter((each) => folderOf(each) === folder)
-  for (const { id, spec } of near.map((each) => view.specs(each)!))
-    for (const name of new Set(spec.services.map((service) => service.name)))
-      if (isWanted(name)) {
-        const { port } = spec.services.find((service) => service.name === name)!
-        const addresses = peersOf(view, id)[port] ?? []
-        found.set(name, (found.get(name) ?? []).concat(addresses))
-      }
+  for (const { id, name, port } of askedOffers(view, job, task))
+    found.set(name, (found.get(name) ?? []).concat(peersOf(view, id)[port] ?? []))
   const entries = [...found].filter(([, addresses]) => addresses.length > 0)
   return Object.fromEntries(entries.map(([name, addresses]) => [name, addresses.join(',')]))
+}
+
+interface Offer {
+  readonly id: JobId
+  readonly name: string
+  readonly port: string
+}
+
+/** Returns the jobs that offer a service whose endpoints the task asks for. */
+export function askedOffers(view: View, job: JobId, task: TaskSpec): Offer[] {
+  const text = JSON.stringify(task)
+  if (!/\{starling\.endpoints\.|ENDPOINTS_/.test(text)) return []
+  const isWanted = (service: string): boolean =>
+    text.includes(`{starling.endpoints.${service}}`) ||
+    text.includes(variableOf(`endpoints.${service}`))
+  const folder = folderOf(job)
+  const near = view.jobIds(folder && `${folder}/`).filter((each) => folderOf(each) === folder)
+  return near.flatMap((id) =>
+    [...Map.groupBy(view.specs(id)!.spec.services, ({ name }) => name)]
+      .filter(([name]) => isWanted(name))
+      .map(([name, [first]]) => ({ id, name, port: first!.port })),
+  )
 }

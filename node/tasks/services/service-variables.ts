@@ -52,7 +52,11 @@ export function servicePlaces(near: readonly ServiceView[], hasAddresses: boolea
   return Object.fromEntries(places)
 }
 
-function atAddress({ address, ports, udpPorts }: ServiceView) {
+export function atAddress({
+  address,
+  ports,
+  udpPorts,
+}: ServiceView): ServicePlaces[string] | undefined {
   const port = ports[0] ?? udpPorts[0]
   return address === undefined || port === undefined ? undefined : { host: address, port }
 }

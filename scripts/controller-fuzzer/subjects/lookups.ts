@@ -1,11 +1,11 @@
-/** Lookups of services, with a model of the DHT. In half of the seeds, only two nodes are holders. */
+/** Lookups of services, with a model of the DHT. In half of the seeds, only two nodes ever catch up. */
 import { isDeepStrictEqual } from 'node:util'
 import { Controller } from '../../../node/base/controller/controller.ts'
 import type { Answer, Tags } from '../../../node/tasks/services/resolver/answer.ts'
-import { type Resolution, Resolver } from '../../../node/tasks/services/resolver/resolver.ts'
+import type { Resolution } from '../../../node/tasks/services/resolver/resolution.ts'
+import { Resolver } from '../../../node/tasks/services/resolver/resolver.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { ServiceView } from '../../../protocol/contract/service.ts'
-import { allNodes, type Holders } from '../../../protocol/discovery/holders.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Node } from '../world/node.ts'
 import type { Subject } from '../world/subject.ts'
@@ -25,14 +25,14 @@ const aloneAfterMs = 2000
 const liveMs = 10_000
 const answerMs = 8000
 
-export const twoHolders: Holders = { ...allNodes, holds: (id) => id === 'n1' || id === 'n2' }
-
 export class Lookups implements Subject {
-  holders: Holders
+  /** Whether all nodes but n1 and n2 stay newcomers. */
+  hasNewcomers: boolean
+  isDhtDown = false
   readonly resolvers = new Map<MemberId, Resolver>()
   readonly #world: World
-  /** Until when each provider is in the DHT. A record outlives its agent. */
-  readonly #providers = new Map<MemberId, number>()
+  /** By key: until when each provider is in the DHT. A record outlives its agent. */
+  readonly #providers = new Map<string, Map<MemberId, number>>()
   readonly #disks = new Map<MemberId, string | undefined>()
   readonly #heardAt = new Map<MemberId, number>()
   /** A new node that is cut off from the job cannot know better. */
@@ -40,25 +40,26 @@ export class Lookups implements Subject {
 
   constructor(world: World) {
     this.#world = world
-    this.holders = world.random.chance(1, 2) ? allNodes : twoHolders
+    this.hasNewcomers = !world.random.chance(1, 2)
   }
 
   start(node: Node): void {
     const { id, view, timers, controllers } = node
     const world = this.#world
     const startedAt = world.now
+    const isNewcomer = this.#isNewcomer(id)
     const resolver = new Resolver({
       view,
       timers,
-      holders: this.holders,
-      joins: world.agents.joining.has(id),
-      isNew: view().keys(kinds.node.prefix).length <= 1,
-      hasCompared: () => world.agents.core(id).hasCompared(),
-      isReady: () => world.now > startedAt + aloneAfterMs,
+      wantRecords: (job) => void node.backend.interests.knows({ job }),
+      joins: isNewcomer || world.agents.joining.has(id),
+      isNew: isNewcomer || view().keys(kinds.node.prefix).length <= 1,
+      hasCompared: () => !isNewcomer && world.agents.core(id).hasCompared(),
+      isReady: () => !isNewcomer && world.now > startedAt + aloneAfterMs,
       dht: {
-        provide: () => this.#providers.set(id, Infinity),
-        withdraw: () => this.#providers.set(id, world.now + validityMs),
-        findProviders: () => this.#find(node),
+        provide: (key) => this.#providersOf(key).set(id, Infinity),
+        withdraw: (key) => this.#providersOf(key).set(id, world.now + validityMs),
+        findProviders: (key) => this.#find(node, key),
       },
       ask: (member, tags, signal) => this.#ask(node, member, tags, signal),
       store: {
@@ -95,8 +96,7 @@ export class Lookups implements Subject {
 
   pending(): string | undefined {
     const nodes = this.#world.nodes()
-    if (!nodes.some(({ id }) => this.holders.holds(id, this.holders.shardOf(name))))
-      return undefined
+    if (nodes.every(({ id }) => this.#isNewcomer(id))) return undefined
     const placesOf = (service?: ServiceView): unknown[] => [
       service?.address,
       service?.endpoints.map(({ host, port, healthy }) => [host, port, healthy]),
@@ -104,7 +104,8 @@ export class Lookups implements Subject {
     const wrong = nodes.find(({ id, view }) => {
       const found = this.resolvers.get(id)!.lookUp(name)
       if (found === 'unknown' || found.completeness !== 'complete') return true
-      return !isDeepStrictEqual(placesOf(found.service), placesOf(view().service(name)))
+      const holder = this.#world.node(view().holdersOf(name)?.[0] ?? id)
+      return !isDeepStrictEqual(placesOf(found.service), placesOf(holder?.view().service(name)))
     })
     return wrong && `${wrong.id} does not resolve the service as it is`
   }
@@ -123,10 +124,20 @@ export class Lookups implements Subject {
       world.fail('lookups', `${id} names the DHT as its source, but no holder has answered`)
   }
 
-  async *#find(node: Node): AsyncGenerator<MemberId> {
+  #isNewcomer(id: MemberId): boolean {
+    return this.hasNewcomers && id !== 'n1' && id !== 'n2'
+  }
+
+  #providersOf(key: string): Map<MemberId, number> {
+    if (!this.#providers.has(key)) this.#providers.set(key, new Map())
+    return this.#providers.get(key)!
+  }
+
+  async *#find(node: Node, key: string): AsyncGenerator<MemberId> {
     const world = this.#world
     await node.sleep(2 * world.network.latencyMs)
-    for (const [member, until] of world.random.shuffle([...this.#providers]))
+    if (this.isDhtDown) return
+    for (const [member, until] of world.random.shuffle([...this.#providersOf(key)]))
       if (until > world.now && !world.drawLoss()) yield member
   }
 

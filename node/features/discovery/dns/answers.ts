@@ -4,7 +4,9 @@
  */
 
 import { FifoMap } from 'toad-cache'
+import { jobOfKey } from '../../../../protocol/discovery/holders.ts'
 import { domain, folderLabel } from '../../../tasks/services/full-names.ts'
+import { demandIn } from './demands.ts'
 import { labelsIn, type Query } from './query.ts'
 import { type DnsRecord, pointerRecord, toBytes } from './records.ts'
 import { isOfService, namesByAddress } from './reverse.ts'
@@ -18,6 +20,12 @@ type Missing = 'no such name' | 'elsewhere'
 /** The name stands for another one, which is none of the cluster's. */
 export interface Alias {
   readonly alias: string
+}
+/** The name leads to a sharded service or job whose use the agent has to hear of. */
+export interface Demanded {
+  readonly subject: string
+  /** The answer needs instances that the table lacks. */
+  readonly isUnknown: boolean
 }
 type Meaning = readonly DnsRecord[] | Missing | Alias
 
@@ -47,10 +55,34 @@ export class Answers {
   readonly #zone: Zone
   readonly #kept = new FifoMap<PackedRecords>(keptMax)
   #pointers: ReadonlyMap<string, string> | undefined
+  readonly #demanded = new FifoMap<Demanded | false>(keptMax)
+  /** What the last search in the zone has read. */
+  readonly #read: string[] = []
 
   constructor(table: ZoneTable) {
     this.#table = table
-    this.#zone = new Zone(table)
+    this.#zone = new Zone(table, (subject) => {
+      if (demandIn(table, subject)) this.#read[0] = subject
+    })
+  }
+
+  demandOf({ name, type }: Pick<Query, 'name' | 'type'>, folder: string): Demanded | undefined {
+    const key = `${type} ${name}${folder}`
+    const kept = this.#demanded.get(key)
+    if (kept !== undefined) return kept || undefined
+    this.#read.length = 0
+    const labels = labelsIn(name)
+    this.#lookUp(labels, folderLabel(folder))
+    const [subject] = this.#read
+    // The virtual IP of a service follows from the specs.
+    const isOfInstances =
+      type === typeCodes.SRV || labels[0]?.startsWith('_') || jobOfKey(subject ?? '') !== undefined
+    const found = subject !== undefined && {
+      subject,
+      isUnknown: isOfInstances && demandIn(this.#table, subject) === 'unknown',
+    }
+    this.#demanded.set(key, found)
+    return found || undefined
   }
 
   find(

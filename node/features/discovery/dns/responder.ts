@@ -1,5 +1,5 @@
 /** Answers the packets that clients send, from the names of the cluster. */
-import { type Alias, Answers } from './answers.ts'
+import { type Alias, Answers, type Demanded } from './answers.ts'
 import { type Query, rcodes, readQuery } from './query.ts'
 import { writeRefusal, writeReply, writeUnknownVersion } from './reply.ts'
 import type { ZoneTable } from './zone.ts'
@@ -9,6 +9,10 @@ export class Responder {
 
   constructor(table: ZoneTable) {
     this.#answers = new Answers(table)
+  }
+
+  demandOf(query: Query, folder: string): Demanded | undefined {
+    return this.#answers.demandOf(query, folder)
   }
 
   /**

@@ -3,6 +3,7 @@
 import type { Socket as UdpSocket } from 'node:dgram'
 import type { Socket } from 'node:net'
 import type { NameTable } from '../table.ts'
+import type { LookUp } from './demands.ts'
 import type { Forwarder } from './forwarder.ts'
 import { readFrames, toFrame } from './frames.ts'
 import { servedIn, servicesMeant, withoutDenial } from './partial-zone.ts'
@@ -18,9 +19,6 @@ const tcpUnreadMax = 256 * 1024
 /** Queries that wait for the agent. Further ones are answered from the table. */
 const waitingMax = 1000
 
-/** Resolves when the table has what can be learned about the service. Never rejects. */
-type LookUp = (service: string) => Promise<void>
-
 export class DnsServer {
   readonly #forwarder: Forwarder
   #responder = new Responder({ services: [], nodes: {}, jobs: {} })
@@ -29,6 +27,7 @@ export class DnsServer {
   #tcpClients = 0
   readonly #lookUp: LookUp | undefined
   #partial: { readonly table: NameTable; served?: ReadonlySet<string> } | undefined
+  #hasDemands = false
   #waiting = 0
 
   constructor(forwarder: Forwarder, lookUp?: LookUp) {
@@ -38,6 +37,7 @@ export class DnsServer {
 
   update(table: NameTable): void {
     this.#responder = new Responder(table)
+    this.#hasDemands = table.demands !== undefined
     this.#partial = table.isPartial ? { table } : undefined
     this.#folders = new Map(Object.entries(table.resolvers).map(([folder, at]) => [at, folder]))
   }
@@ -81,6 +81,30 @@ export class DnsServer {
 
   /** Calls `send` with the reply, or with undefined for what gets none. */
   #answer(bytes: Buffer, address: string, isUdp: boolean, send: (reply?: Buffer) => void): void {
+    const query = this.#hasDemands && readQuery(bytes)
+    if (typeof query !== 'object') return this.#answerKnown(bytes, address, isUdp, send)
+    const folder = this.#folders.get(address) ?? ''
+    const respond = (): void =>
+      this.#responder.demandOf(query, folder)?.isUnknown
+        ? send(writeReply({ bytes, query, isUdp }, [], rcodes.failed))
+        : this.#answerKnown(bytes, address, isUdp, send)
+    const demanded = this.#responder.demandOf(query, folder)
+    const lookup = demanded && this.#lookUp?.(demanded.subject)
+    if (!lookup || !demanded.isUnknown || this.#waiting >= waitingMax) return respond()
+    this.#waiting++
+    void lookup.then(() => {
+      this.#waiting--
+      respond()
+    })
+  }
+
+  /** No sharded instances are missing for the answer, but the node may still be catching up. */
+  #answerKnown(
+    bytes: Buffer,
+    address: string,
+    isUdp: boolean,
+    send: (reply?: Buffer) => void,
+  ): void {
     const partial = this.#partial
     const query = partial && readQuery(bytes)
     if (partial === undefined || typeof query !== 'object')

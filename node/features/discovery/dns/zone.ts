@@ -15,9 +15,10 @@
  * A label has no dot and no slash, so the folder `shop/eu` is `shop--eu`, and the node `a.b` is `a-b`.
  */
 import { type AddressRange, rangeOf } from '../../../../protocol/discovery/address-range.ts'
+import { jobKey, jobOfKey } from '../../../../protocol/discovery/holders.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { folderLabel, labelsOf, mesosLabel, toLabel } from '../../../tasks/services/full-names.ts'
-import type { Instance, NamedNode, NameTable } from '../table.ts'
+import type { Instance, NamedNode, NamedService, NameTable } from '../table.ts'
 import {
   addressRecords,
   apexRecords,
@@ -41,19 +42,19 @@ export function rangeIn({ cidr }: Pick<ZoneTable, 'cidr'>): AddressRange {
 /** Undefined if there is no such name. Empty if there are only names below it. */
 type Records = DnsRecord[] | undefined
 
+/** Is told the service or the `jobKey` that a name leads to. */
+type OnRead = (subject: string) => void
+
 export class Zone {
+  readonly #onRead: OnRead | undefined
   readonly #table: ZoneTable
   // What follows is by labels, such as `db.shop`. A change of the cluster brings a new zone, of which little is asked.
   readonly #services = lazily(
     () => new Map(this.#table.services.map((service) => [labelsOf(service.name), service])),
   )
-  readonly #jobs = lazily(
-    () => new Map(Object.entries(this.#table.jobs).map(([id, slots]) => [labelsOf(id), slots])),
-  )
+  readonly #jobs = lazily(() => new Map(this.#jobIds().map((id) => [labelsOf(id), id])))
   /** The jobs by the names that Mesos-DNS would give them. */
-  readonly #tasks = lazily(
-    () => new Map(Object.entries(this.#table.jobs).map(([id, slots]) => [mesosLabel(id), slots])),
-  )
+  readonly #tasks = lazily(() => new Map(this.#jobIds().map((id) => [mesosLabel(id), id])))
   readonly #virtual = lazily(() =>
     Map.groupBy(this.#table.services, ({ name }) => toLabel(name.replaceAll('/', ''))),
   )
@@ -76,12 +77,32 @@ export class Zone {
     () => new Map(Object.values(this.#table.nodes).map((node) => [toLabel(node.name), node])),
   )
   readonly #folders = lazily(() => {
-    const ids = [...Object.keys(this.#table.jobs), ...this.#table.services.map(({ name }) => name)]
+    const ids = [...this.#jobIds(), ...this.#table.services.map(({ name }) => name)]
     return new Set(ids.map((id) => folderLabel(folderOf(id))))
   })
 
-  constructor(table: ZoneTable) {
+  constructor(table: ZoneTable, onRead?: OnRead) {
     this.#table = table
+    this.#onRead = onRead
+  }
+
+  #jobIds(): string[] {
+    const { jobs, demands = {} } = this.#table
+    return [
+      ...Object.keys(demands).flatMap((subject) => jobOfKey(subject) ?? []),
+      ...Object.keys(jobs),
+    ]
+  }
+
+  #slotsOf(job: string | undefined): NameTable['jobs'][string] | undefined {
+    if (job === undefined) return undefined
+    this.#onRead?.(jobKey(job))
+    return Object.hasOwn(this.#table.jobs, job) ? this.#table.jobs[job] : undefined
+  }
+
+  #recordsOf(service: NamedService): Records {
+    this.#onRead?.(service.name)
+    return serviceRecords(service, this.#table)
   }
 
   /** `path` is a name without the domain: `['web', 'job']`. */
@@ -129,16 +150,13 @@ export class Zone {
   /** Finds the service of the folder that has this name among its `aliases`. */
   findAliased(folder: string, labels: readonly string[]): Records {
     const service = this.#byAlias().get(`${folder}/${labels.join('.')}`)
-    return service && serviceRecords(service, this.#table)
+    return service && this.#recordsOf(service)
   }
 
   /** Such a name has lost its slashes. If two services have it, neither gets the requests that are meant for one. */
   findVirtual(folder: string, label: string): Records {
     const [only, second] = this.#virtual().get(label) ?? []
-    return (
-      this.findIn(folder, [label]) ??
-      (only && !second ? serviceRecords(only, this.#table) : undefined)
-    )
+    return this.findIn(folder, [label]) ?? (only && !second ? this.#recordsOf(only) : undefined)
   }
 
   #findService(path: readonly string[]): Records {
@@ -149,7 +167,8 @@ export class Zone {
     if (service === undefined && path.join('.') === 'kube-dns.kube-system')
       return addressRecords([rangeIn(this.#table).resolver])
     if (service === undefined) return this.#findMember(path) ?? this.#above(path)
-    if (port === undefined) return serviceRecords(service, this.#table)
+    if (port === undefined) return this.#recordsOf(service)
+    this.#onRead?.(service.name)
     const ports = (protocol === '_udp' ? service.udpPorts : service.ports) ?? {}
     const isWanted = ({ portName }: Instance) => portName === port
     if (service.members === undefined)
@@ -176,7 +195,7 @@ export class Zone {
   #findJob(path: readonly string[]): Records {
     const { labels, port } = splitPort(path)
     const isSlot = /^\d+$/.test(labels[0] ?? '')
-    const slots = this.#jobs().get(labels.slice(isSlot ? 1 : 0).join('.'))
+    const slots = this.#slotsOf(this.#jobs().get(labels.slice(isSlot ? 1 : 0).join('.')))
     if (slots === undefined) return this.#above(path)
     const all = Object.entries(slots)
     const wanted = isSlot ? all.filter(([slot]) => slot === labels[0]) : all
@@ -202,7 +221,7 @@ export class Zone {
     if (path.length === 0) return []
     const hasPort = isProtocol(path.at(-1))
     const [name = '', port, ...rest] = hasPort ? path.slice(0, -1).reverse() : path
-    const found = this.#tasks().get(hasPort ? name.replace(/^_/, '') : name)
+    const found = this.#slotsOf(this.#tasks().get(hasPort ? name.replace(/^_/, '') : name))
     if (found === undefined || rest.length > 0) return undefined
     const slots = Object.entries(found)
     if (!hasPort) return port === undefined ? slotRecords(slots, this.#table) : undefined

@@ -1,7 +1,9 @@
 /** What a holder says about a service. Subscribers store it in the same form. */
 import { fingerprint } from '../../../../protocol/base/hash.ts'
+import type { JobId } from '../../../../protocol/base/id.ts'
+import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { boolean, type Infer, integer, optional } from '../../../../protocol/base/schema.ts'
-import type { ServiceView } from '../../../../protocol/contract/service.ts'
+import type { EndpointView, ServiceView } from '../../../../protocol/contract/service.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import {
   type AddressRange,
@@ -43,7 +45,7 @@ const service = having({
   isRoutable: boolean(),
 })
 
-/** Without `service` there is none. `tag` changes with the content. A holder that may be behind says `isStale`. */
+/** `tag` changes with the content. A holder that may be behind says `isStale`. Otherwise no `service` means none. */
 const answer = having({ name: text, tag: text, service: optional(service), isStale: flag })
 
 export const answersSchema = having({ items: many(answer) })
@@ -73,6 +75,24 @@ export function serviceFrom(told: ToldService, view: ClusterView, name: string):
   ]
   const address = offset === undefined ? undefined : rangeIn(view).at(offset)
   return serviceView(name, address, { ...local, ports, udpPorts, isSticky }, endpoints)
+}
+
+/** Takes from an answer only what a complete replica lacks: the endpoints of the sharded jobs on other nodes. */
+export function withToldEndpoints(
+  local: ServiceView,
+  told: { readonly endpoints: readonly EndpointView[] },
+  sharded: readonly JobId[],
+  view: ClusterView,
+): ServiceView {
+  const isTold = ({ job, member }: EndpointView): boolean =>
+    member !== view.self && sharded.includes(job)
+  const mayRun = ({ member }: EndpointView): boolean =>
+    isPresent(view.memberState(member)) || (view.nodeBody(member)?.awayUntil ?? 0) > view.time()
+  const endpoints = [
+    ...told.endpoints.filter(isTold).filter(mayRun),
+    ...local.endpoints.filter((each) => !isTold(each)),
+  ]
+  return { ...local, ...serviceView(local.name, local.address, local, endpoints) }
 }
 
 function rangeIn(view: ClusterView): AddressRange {

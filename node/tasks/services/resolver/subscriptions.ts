@@ -6,7 +6,7 @@
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
-import type { Holders } from '../../../../protocol/discovery/holders.ts'
+import { allServices, jobOfKey } from '../../../../protocol/discovery/holders.ts'
 import { succeeds } from '../../../base/attempt.ts'
 import { Controller, type Result } from '../../../base/controller/controller.ts'
 import type { Timers } from '../../../base/controller/timers.ts'
@@ -17,7 +17,6 @@ import { pollMs } from './holder.ts'
 
 export interface SubscriptionsInit {
   view(): ClusterView
-  readonly holders: Holders
   readonly timers: Timers
   readonly dht: Pick<Network, 'findProviders'>
   /** Calls `Holder.answer` on the member. Resolves with undefined after a refusal, an error or an abort. */
@@ -28,14 +27,26 @@ export interface SubscriptionsInit {
 }
 
 interface Subscription {
+  /** The key of its holders in the DHT. */
+  shard: string
   answer?: Answer
   /** Whether a holder has confirmed the answer in the last request. Undefined until a request has ended. */
   isConfirmed?: boolean
   heardAt: number
+  /** The answer comes from the disk, so nobody knows its age. */
+  isStored?: boolean
+}
+
+export interface HeardAnswer extends Answer {
+  readonly isLive: boolean
+  /** The time since a holder has confirmed it. */
+  readonly ageMs: number
 }
 
 /** All names go into one URL. This is room for about 300 of them. */
 const bytesMax = 12_000
+/** Each takes a connection. */
+const shardsMax = 15
 const nameLengthMax = 256
 /** An answer that no holder has confirmed for so long is dropped. Its addresses may have been reused. */
 const keptMs = 3_600_000
@@ -51,8 +62,8 @@ const saveRetryMs = 30_000
 export class Subscriptions {
   readonly #polls = new Controller({
     name: 'service-subscriptions',
-    concurrency: 16,
-    keys: () => this.names().map((name) => this.#init.holders.shardOf(name)),
+    concurrency: shardsMax + 1,
+    keys: () => this.#shards(),
     reconcile: (shard, signal) => this.#poll(shard, signal),
   })
   readonly #saves = new Controller({
@@ -80,7 +91,7 @@ export class Subscriptions {
     for (const answer of readJson(text, answersSchema)?.items ?? []) {
       this.add(answer.name)
       const subscription = this.#all.get(answer.name)
-      if (subscription !== undefined) subscription.answer = answer
+      if (subscription !== undefined) Object.assign(subscription, { answer, isStored: true })
     }
   }
 
@@ -93,30 +104,49 @@ export class Subscriptions {
     return this.#all.has(name) && this.#all.get(name)!.isConfirmed === undefined
   }
 
-  get(name: string): (Answer & { readonly isLive: boolean }) | undefined {
-    const { answer, isConfirmed = false, heardAt = 0 } = this.#all.get(name) ?? {}
+  get(name: string): HeardAnswer | undefined {
+    const { answer, isConfirmed = false, heardAt = 0, isStored } = this.#all.get(name) ?? {}
     const ageMs = this.#init.timers.now() - heardAt
     if (answer === undefined || ageMs > keptMs) return undefined
-    return { ...answer, isLive: isConfirmed && ageMs <= confirmedMs }
+    return {
+      ...answer,
+      isLive: isConfirmed && ageMs <= confirmedMs,
+      ageMs: isStored ? Infinity : ageMs,
+    }
   }
 
   /** If there is no room, the subscription that was not wanted for the longest time ends. */
-  add(name: string): void {
+  add(name: string, shard = allServices): void {
     if (name.length > nameLengthMax) return
     const known = this.#all.get(name)
     this.#all.delete(name)
-    this.#all.set(name, known ?? { heardAt: this.#init.timers.now() })
-    if (known !== undefined) return
-    this.#bytes += bytesOf(name)
+    this.#all.set(name, known ?? { shard, heardAt: this.#init.timers.now() })
+    if (known?.shard === shard) return
+    if (known === undefined) this.#bytes += bytesOf(name)
+    else known.shard = shard
     while (this.#bytes > bytesMax) this.remove(this.#all.keys().next().value!)
-    const shard = this.#init.holders.shardOf(name)
     this.#waiting.get(shard)?.abort()
     this.#polls.enqueue(shard)
   }
 
-  /** For a reader of many services, which would otherwise push out all others. */
-  addIfRoom(name: string): void {
-    if (this.#bytes < bytesMax / 2) this.add(name)
+  /** For a reader of many services, which would otherwise push out all others. Returns false without room. */
+  addIfRoom(name: string, shard = allServices): boolean {
+    const known = this.#all.get(name)
+    const hasRoom =
+      known?.shard === shard ||
+      ((known !== undefined || this.#bytes < bytesMax / 2) &&
+        this.#shards().add(shard).size <= shardsMax)
+    if (hasRoom) this.add(name, shard)
+    return hasRoom
+  }
+
+  /** A request to a node that is gone would wait for its time limit. */
+  onMembersChanged(): void {
+    for (const [shard, holder] of this.#holder) {
+      if (this.#isCandidate(holder, shard)) continue
+      this.#waiting.get(shard)?.abort()
+      this.#polls.enqueue(shard)
+    }
   }
 
   remove(name: string): void {
@@ -124,22 +154,35 @@ export class Subscriptions {
     if (this.#all.delete(name)) this.#bytes -= bytesOf(name)
   }
 
+  #shards(): Set<string> {
+    return new Set([...this.#all.values()].map(({ shard }) => shard))
+  }
+
+  /** Records in the DHT outlive their providers, and their time as holders. */
+  #isCandidate(member: MemberId, shard: string): boolean {
+    const view = this.#init.view()
+    const [state, job] = [view.memberState(member), jobOfKey(shard)]
+    if (member === view.self || (state !== undefined && !isPresent(state))) return false
+    return job === undefined || (view.holdersOf(job)?.includes(member) ?? false)
+  }
+
   async #poll(shard: string, signal: AbortSignal): Promise<Result> {
-    const asked = new Map(
-      [...this.#all].filter(([name]) => this.#init.holders.shardOf(name) === shard),
-    )
-    if (asked.size === 0) return
+    const asked = new Map([...this.#all].filter(([, each]) => each.shard === shard))
+    if (asked.size === 0) return void this.#holder.delete(shard)
     const holder = this.#holder.get(shard)
     const interrupt = new AbortController()
     const tags = tagsOf(asked)
     if ([...asked.values()].every(({ isConfirmed }) => isConfirmed))
       this.#waiting.set(shard, interrupt)
     let answers =
-      holder === undefined
+      holder === undefined || !this.#isCandidate(holder, shard)
         ? undefined
         : await this.#init.ask(holder, tags, AbortSignal.any([signal, interrupt.signal]))
     this.#waiting.delete(shard)
     if (interrupt.signal.aborted) return
+    // The records of a job can serve during the search.
+    const isOfJob = shard !== allServices
+    if (isOfJob && holder !== undefined && answers === undefined) this.#note(asked, undefined)
     answers ??= await this.#askAnother(shard, [...asked.keys()], signal)
     if (signal.aborted) return
     this.#note(asked, answers)
@@ -150,23 +193,22 @@ export class Subscriptions {
     if (answers !== undefined) return { requeueAfterMs: restMs }
     const silentMs =
       this.#init.timers.now() - Math.max(...[...asked.values()].map(({ heardAt }) => heardAt))
+    // Full holders of a job stay full, so those who are refused must give way.
+    if (isOfJob) return { requeueAfterMs: Math.min(retryMs + silentMs, keptMs) }
     return { requeueAfterMs: Math.min(retryMs + silentMs / 10, retryMaxMs) }
   }
 
-  /** Records in the DHT outlive their providers, so each one is only a candidate. */
   async #askAnother(
     shard: string,
     names: readonly string[],
     signal: AbortSignal,
   ): Promise<Answer[] | undefined> {
-    const { view, dht, ask } = this.#init
+    const { dht, ask } = this.#init
     const failed = this.#holder.get(shard)
     this.#holder.delete(shard)
     let stale: Answer[] | undefined
     for await (const member of dht.findProviders(shard, signal)) {
-      const state = view().memberState(member)
-      const isGone = state !== undefined && !isPresent(state)
-      if (member === view().self || member === failed || isGone) continue
+      if (member === failed || !this.#isCandidate(member, shard)) continue
       const answers = await ask(member, new Map(names.map((name) => [name, ''])), signal)
       if (answers?.some(isStale)) stale = answers
       if (answers === undefined || answers === stale) continue
@@ -177,15 +219,18 @@ export class Subscriptions {
   }
 
   #note(asked: ReadonlyMap<string, Subscription>, answers: readonly Answer[] | undefined): void {
-    const [isConfirmed, now] = [answers !== undefined, this.#init.timers.now()]
+    const now = this.#init.timers.now()
     const news = new Map(answers?.map((answer) => [answer.name, answer]))
     let hasChanged = news.size > 0
     for (const [name, subscription] of asked) {
+      const answer = news.get(name)
+      // A holder that does not know the service must not replace the last answer.
+      const isConfirmed = answers !== undefined && !(answer?.isStale && !answer.service)
       const isExpired = !isConfirmed && now - subscription.heardAt > keptMs
       hasChanged ||= subscription.isConfirmed !== isConfirmed || isExpired
       subscription.isConfirmed = isConfirmed
-      if (isConfirmed) subscription.heardAt = now
-      if (news.has(name)) subscription.answer = news.get(name)!
+      if (isConfirmed)
+        Object.assign(subscription, { heardAt: now, isStored: false }, answer && { answer })
       if (isExpired) this.remove(name)
     }
     if (news.size > 0) this.#saves.enqueue('', saveMs)

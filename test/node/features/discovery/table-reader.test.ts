@@ -125,6 +125,7 @@ test('only what is different is told', async () => {
     nodes: {},
     jobs: { b: null },
     aliases: {},
+    demands: {},
   })
 })
 

@@ -1,16 +1,13 @@
-/** The resolver on real cores in virtual time. n3 is no holder, so it has to subscribe. */
+/** The resolver on real cores in virtual time. n3 never catches up, so it has to subscribe. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { resolvedView } from '../../../../node/tasks/services/find-service.ts'
 import type { Resolver } from '../../../../node/tasks/services/resolver/resolver.ts'
-import { allNodes, announcersOf } from '../../../../protocol/discovery/holders.ts'
-import {
-  Lookups,
-  lookedUp,
-  twoHolders,
-} from '../../../../scripts/controller-fuzzer/subjects/lookups.ts'
+import { announcersOf } from '../../../../protocol/discovery/holders.ts'
+import { Lookups, lookedUp } from '../../../../scripts/controller-fuzzer/subjects/lookups.ts'
 import type { World } from '../../../../scripts/controller-fuzzer/world/world.ts'
 import { withWorld } from '../../world.ts'
+import { told } from './told.ts'
 
 const test = suite('resolver')
 
@@ -19,17 +16,11 @@ function withResolvers(run: (world: World, at: (id: string) => Resolver) => Prom
     world.agents.submit('n1', lookedUp)
     await world.advance(10_000)
     const lookups = world.use(Lookups)
-    lookups.holders = twoHolders
+    lookups.hasNewcomers = true
     for (const node of world.nodes()) lookups.start(node)
     await world.advance(2000)
     await run(world, (id) => lookups.resolvers.get(id)!)
   })
-}
-
-function told(resolver: Resolver, name = 'found'): string {
-  const found = resolver.lookUp(name)
-  if (found === 'unknown') return found
-  return `${found.completeness} ${found.source} ${found.service?.endpoints.length ?? 'absent'}`
 }
 
 test(
@@ -82,7 +73,7 @@ test(
     for (const name of names) at('n3').lookUp(name)
     assert.ok(at('n3').subscribed().length < 400)
     assert.is(at('n3').subscribed().at(-1), names.at(-1))
-    assert.is(announcersOf(allNodes, allNodes.shardOf('a'), names).length, 5)
+    assert.is(announcersOf(names).length, 5)
   }),
 )
 
