@@ -37,6 +37,7 @@ import type { BlockedJobs } from './blocked-jobs.ts'
 import type { EndedBatches } from './ended-batches.ts'
 import type { EvaluationQueue } from './evaluation-queue.ts'
 import type { JobPlan } from './job-plan.ts'
+import { OpenPlans } from './open-plans.ts'
 import type { Finding } from './outcome.ts'
 import type { PendingPlacements } from './pending-placements.ts'
 import { reconcile } from './reconcile.ts'
@@ -54,6 +55,8 @@ import { explainJob, explainSystemJob, type FallbackFacts, type WhyFacts } from 
  * come in.
  */
 const slotsPerMs = 64
+/** To go on with an open plan costs a fraction of that. */
+const openSlotsPerMs = 512
 
 /** A node that cannot take a slot of a rebalance is looked at again after this time. */
 const moveRetryMs = 2000
@@ -78,6 +81,7 @@ export interface EvaluatorInit {
 export class Evaluator {
   readonly stops: StopRequests
   readonly autoscaler: Autoscaler
+  readonly openPlans = new OpenPlans()
   readonly #init: EvaluatorInit
   readonly #schedules: Schedules
   readonly #reasons = new WaitingNotifications()
@@ -117,9 +121,30 @@ export class Evaluator {
     const statusOf = this.statuses(job, now)
     const wantedSlot = (other: Job) => this.#wantedSlot(other, now)
     const evaluation = { job, statusOf, wantedSlot, budget, now, out }
+    const rest = this.#restOfPlan(job, now)
+    if (rest === undefined) return this.#planAnew(evaluation)
+    this.#pacedUntil.set(id, now + Math.floor(job.count / openSlotsPerMs))
+    return this.#place(rest, evaluation)
+  }
+
+  #restOfPlan(job: Job, now: Millis): JobPlan | undefined {
+    const rest = this.openPlans.restOf(job.id, this.#allocationsOf(job), now)
+    if (rest === undefined || this.#init.blocked.has(job.id)) return undefined
+    return this.#init.steward.quarantines.standingOf(job.id, now).type === 'clear'
+      ? rest
+      : undefined
+  }
+
+  #planAnew(evaluation: Omit<Evaluation, 'ring'>): number {
+    const { job, statusOf, now, out } = evaluation
+    const { id } = job
     const wanted = this.#withoutHaste(this.#reconcile(job, statusOf, now), now)
     const plan = this.#move(this.#withinRoom(wanted, now), evaluation)
-    if (job.count >= slotsPerMs) this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
+    this.openPlans.drop(id)
+    if (job.count >= slotsPerMs) {
+      this.#pacedUntil.set(id, now + Math.floor(job.count / slotsPerMs))
+      this.openPlans.keep(job, plan, this.#allocationsOf(job), now)
+    }
     for (const stop of plan.stop) this.stops.send(stop, now, out)
     if (plan.proof !== undefined) this.#noteProof(job, plan.proof, out)
     if (plan.outcome !== undefined) this.#note(job, plan.outcome, out)
@@ -297,6 +322,7 @@ export class Evaluator {
     this.#reasons.forget(id)
     this.autoscaler.forget(id)
     this.#pacedUntil.delete(id)
+    this.openPlans.drop(id)
     this.#init.deadlines.clear(`job ${id}`)
   }
 

@@ -284,6 +284,7 @@ export class Steward {
   #onJobChanged(id: JobId, before: Job | undefined, now: Millis): void {
     const job = this.#init.inventory.job(id)
     this.#endedBatches.note(id, job)
+    this.evaluator.openPlans.drop(id)
     if (job === undefined || job.spec.type === 'system' || job.scheduled?.end !== undefined) {
       this.stewardship.removeJob(id)
       this.#forget(id)
@@ -301,6 +302,7 @@ export class Steward {
     const placed = this.#init.inventory.allocation(id)
     if (placed === undefined) return this.evaluator.stops.close(id)
     this.evaluator.stops.onChanged(placed.body)
+    if (!isLive(placed.body.state)) this.evaluator.openPlans.drop(placed.body.job)
     const placement = this.pending.get(id)
     if (placement !== undefined) this.pending.close(placement)
     if (isNew && !placed.isSharded) this.#startWindow.note(placement !== undefined, now)
@@ -338,7 +340,10 @@ export class Steward {
   }
 
   #enqueueJobsOn(member: MemberId): void {
-    for (const { body } of this.#init.inventory.allocationsOn(member)) this.#enqueue(body.job)
+    for (const { body } of this.#init.inventory.allocationsOn(member)) {
+      this.evaluator.openPlans.drop(body.job)
+      this.#enqueue(body.job)
+    }
   }
 
   #onDue(key: string): void {

@@ -44,6 +44,49 @@ steward('says which earlier ones of the slot are over: ended ones, and those of 
   assert.equal(third!.request.ended, [first!.request.allocation, second!.request.allocation])
 })
 
+/** A service of 2,000 instances, of which the steward has asked for the first ones. */
+function startingLargeJob() {
+  const stage = Stage.of(4)
+  const id = jobOf(stage, 'm1')
+  const job = spec({ id, count: 2000, tasks: [task({ resources: { cpu: 1, memory: 4 } })] })
+  stage.drain('m1')
+  stage.putJob(job)
+  return { stage, job, first: stage.takeAsked() }
+}
+
+steward(
+  'goes on with a large job before it may reconcile again, and asks for no slot twice',
+  () => {
+    const { stage, first } = startingLargeJob()
+    const slots = first.map(({ request }) => request.slot)
+    stage.pass(40)
+    for (const each of first.slice(0, 4)) {
+      stage.accept(each, healthy)
+      stage.pass(4)
+      const next = stage.takeAsked()
+      assert.ok(next.length > 0)
+      slots.push(...next.map(({ request }) => request.slot))
+    }
+    assert.is(new Set(slots).size, slots.length)
+  },
+)
+
+steward('a large job that is still starting follows a new count at once', () => {
+  const { stage, job, first } = startingLargeJob()
+  stage.putJob({ ...job, count: first.length })
+  for (const each of first) stage.accept(each, healthy)
+  stage.pass(100)
+  assert.equal(stage.takeAsked(), [])
+})
+
+steward('a large job that is still starting replaces a lost instance at once', () => {
+  const { stage, first } = startingLargeJob()
+  for (const each of first) stage.accept(each, healthy)
+  stage.setState(first[0]!.to, 'down')
+  stage.pass(100)
+  assert.is(stage.takeAsked()[0]!.request.slot, first[0]!.request.slot)
+})
+
 steward('only the steward of a job asks', () => {
   const stage = Stage.of(5)
   const mine = jobOf(stage, 'm1')
