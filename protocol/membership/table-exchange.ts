@@ -13,6 +13,8 @@ import type { Self } from './self.ts'
 
 /** A broadcast is everywhere within a third of it. */
 const settleMs = 1000
+/** A table up to this size is compared at once, even while it changes. It takes 20 KiB. */
+export const smallTable = 256
 
 export class TableExchange {
   readonly #table: MemberTable
@@ -98,5 +100,5 @@ export class TableExchange {
 
 /** Of a table of that size which changed last then. */
 export function greetsFrom(size: number, changedAt: Millis): Millis {
-  return size > limits.updatesPerMessage ? changedAt + settleMs : 0
+  return size > smallTable ? changedAt + settleMs : 0
 }

@@ -5,11 +5,11 @@ import type { Effect } from '../../../protocol/contract/effect.ts'
 import { LinkSet } from '../../../protocol/membership/link-set.ts'
 import { MemberTable } from '../../../protocol/membership/member-table.ts'
 import { Self } from '../../../protocol/membership/self.ts'
-import { TableExchange } from '../../../protocol/membership/table-exchange.ts'
+import { smallTable, TableExchange } from '../../../protocol/membership/table-exchange.ts'
 
 const exchange = suite('membership/table-exchange')
 const now = 1_700_000_000_000
-const [few, many] = [limits.updatesPerMessage, limits.updatesPerMessage + 1]
+const [few, many] = [smallTable, limits.updatesPerMessage + 1]
 
 interface Made {
   readonly tables: TableExchange
