@@ -9,12 +9,12 @@ import { type MemberId, type Millis, numbersPerEpoch } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import type { Seal } from '../base/seal.ts'
 import { SparseMap, SparseSet } from '../base/sparse.ts'
-import { decodeMessage, encodeMessage } from '../contract/codec.ts'
 import type { Effect, EffectSink } from '../contract/effect.ts'
 import { type Envelope, signedBytesOfEnvelope } from '../contract/forwarding.ts'
 import type { Message, Rejection } from '../contract/message.ts'
 import type { Membership } from '../membership/membership.ts'
 import { type NodeBody, siteOf } from '../records/node.ts'
+import { bodyOf, decodeBody } from './body.ts'
 import { findRoute } from './route.ts'
 
 export interface ForwarderInit {
@@ -188,14 +188,8 @@ function toFirstHop(envelope: Envelope): Effect {
   return { type: 'send', to: envelope.route[1]!, message: envelope }
 }
 
-/** Undefined if the message is too large. */
-function bodyOf(message: Message): Uint8Array | undefined {
-  const body = encodeMessage(message)
-  return body.length <= limits.forwardedBytes ? body : undefined
-}
-
 function deliveryOf(from: MemberId, body: Uint8Array): Delivery | Rejection {
-  const decoded = decodeMessage(body)
+  const decoded = decodeBody(body)
   if (!decoded.ok) return { from, reason: decoded.reason, detail: decoded.detail }
   const message = decoded.value
   if (requests.has(message.type) || answers.has(message.type)) return { from, message }

@@ -1,7 +1,8 @@
 /** Lets counters and checkers see what a member says, also inside an envelope. */
-import { decodeMessage } from '../../protocol/contract/codec.ts'
+
 import type { Effect } from '../../protocol/contract/effect.ts'
 import type { Message } from '../../protocol/contract/message.ts'
+import { decodeBody } from '../../protocol/forwarding/body.ts'
 
 /** Undefined if the effect sends nothing, or only forwards, repeats or confirms an envelope. */
 export function ownMessageOf(effect: Effect): Message | undefined {
@@ -9,6 +10,6 @@ export function ownMessageOf(effect: Effect): Message | undefined {
   const { to, message } = effect
   if (message.type !== 'forward') return message
   if (to !== message.route[1] || message.body === undefined) return undefined
-  const decoded = decodeMessage(message.body)
+  const decoded = decodeBody(message.body)
   return decoded.ok ? decoded.value : undefined
 }

@@ -11,8 +11,8 @@ import type { CheckedHost, CheckedTask } from './checked.ts'
 /** Watches all machines that are not watched yet. Call it again after machines were added. */
 export function watchStarts(simulator: Simulator, violations: string[]): void {
   const { machines } = simulator
-  const check = (machine: Machine) => {
-    const found = excesses(machine, machines)
+  const check = (machine: Machine, task: CheckedTask) => {
+    const found = task.isGuarded ? excesses(machine, machines) : [...overloads(machine)]
     violations.push(...found.map((text) => `${text} (at ${simulator.nowUs} µs)`))
   }
   for (let i = machines.length - 1; i >= 0 && machines[i]!.onStart === undefined; i--)

@@ -31,7 +31,7 @@ import { idOf, type MachineIdentity, type MachineInit, simulatedNode } from './m
 import { MachineNetwork } from './machine-network.ts'
 import { machineState } from './machine-states.ts'
 import { type AgentMachine, Performer } from './perform.ts'
-import { TaskRuntime } from './runtime.ts'
+import { type RunningTask, TaskRuntime } from './runtime.ts'
 import type { SharedVolumes } from './volume-disk.ts'
 
 export class Machine implements Agent, AgentMachine {
@@ -53,7 +53,7 @@ export class Machine implements Agent, AgentMachine {
   readonly cores: CoreMaker
   readonly network: MachineNetwork
   /** Told when the core asks the runtime to start something: the capacity checker. */
-  onStart: ((machine: Machine) => void) | undefined
+  onStart: ((machine: Machine, task: RunningTask) => void) | undefined
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #performer: Performer
@@ -126,7 +126,7 @@ export class Machine implements Agent, AgentMachine {
   #makeRuntime(): TaskRuntime {
     const runtime = new TaskRuntime(this, this.#random)
     const { metrics, taskWatchers } = this.#simulator
-    runtime.onStart = () => this.onStart?.(this)
+    runtime.onStart = (task) => this.onStart?.(this, task)
     runtime.onChange = (task, change) =>
       change === 1 ? metrics.taskStarted(task, this.nowUs) : metrics.taskEnded(task)
     runtime.onStopAsked = (stop) => {

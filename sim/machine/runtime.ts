@@ -95,7 +95,7 @@ export class TaskRuntime {
   /** Called when a task begins (1) or ends (-1) to run. */
   onChange: ((task: RunningTask, change: 1 | -1) => void) | undefined
   /** Called after each start, for the capacity checker. */
-  onStart: (() => void) | undefined
+  onStart: ((task: RunningTask) => void) | undefined
   /** Called when a task begins to run. */
   onBegun: ((effect: Omit<StartTask, 'type' | 'id'>, isRunning: () => boolean) => void) | undefined
   onStopAsked: ((effect: StopTask) => void) | undefined
@@ -259,7 +259,7 @@ export class TaskRuntime {
     this.volumes.open(allocation, effect.volumes ?? [])
     this.volumeCopies.begin(effect)
     this.onChange?.(running, 1)
-    this.onStart?.()
+    this.onStart?.(running)
     this.onBegun?.(effect, () => this.#running.get(key) === running)
     this.#endInTime(key, running, effect.task, ranUs)
   }
