@@ -19,6 +19,7 @@ import type { Broadcaster } from '../broadcaster.ts'
 import type { EffectSink } from '../contract/effect.ts'
 import type { Broadcast } from '../contract/message.ts'
 import { Aggregator, isSmall } from './aggregator.ts'
+import { isBackground } from './background.ts'
 
 export interface AggregationInit {
   readonly self: MemberId
@@ -109,7 +110,8 @@ export class Aggregation {
     if (isEmpty || !isSmall(part)) return
     this.#aggregator ??= new Aggregator()
     if (!this.#aggregator.hasRoomFor(part)) this.#flush(this.#aggregator, now, out)
-    this.#aggregator.add(part)
+    const mayWait = isBackground(part) && part.availability === undefined
+    this.#aggregator.add(part, mayWait ? now + intervalMaxMs - passOnMs : now)
     this.#setDeadline()
   }
 
@@ -155,8 +157,8 @@ export class Aggregation {
   /** Undefined if the batch is to be broadcast directly. */
   #aggregatorFor(part: Broadcast, now: Millis): MemberId | undefined {
     const init = this.#init
-    if (init.presentCount() < largeClusterMembers || this.#perSecond.at(now) <= directPerSecond)
-      return
+    if (init.presentCount() < largeClusterMembers) return
+    if (this.#perSecond.at(now) <= directPerSecond && !isBackground(part)) return
     if (now < this.#bypassUntil || this.#sent.length >= limits.batchesAtAggregators) return
     if (!isSmall(part) || init.hasOlderAgent()) return
     return init.ownerOf(`aggregator/${this.#numberFor(part, now)}`)

@@ -25,9 +25,10 @@ export class Aggregator {
   #records = 0
   #bytes = 0
   #nextAt: Millis = 0
+  #dueAt: Millis = Number.POSITIVE_INFINITY
 
   get deadline(): Millis | undefined {
-    return this.#parts.length > 0 ? this.#nextAt : undefined
+    return this.#parts.length > 0 ? Math.max(this.#nextAt, this.#dueAt) : undefined
   }
 
   hasRoomFor(part: Broadcast): boolean {
@@ -36,7 +37,9 @@ export class Aggregator {
     return records <= limits.recordsPerBroadcast && this.#bytes + bytesOf(part) <= bytesMax
   }
 
-  add(part: Broadcast): void {
+  /** Until `dueAt`, the part goes out only together with others. */
+  add(part: Broadcast, dueAt: Millis = 0): void {
+    this.#dueAt = Math.min(this.#dueAt, dueAt)
     this.#parts.push(part)
     this.#records += part.records.length
     this.#bytes += bytesOf(part)
@@ -49,6 +52,7 @@ export class Aggregator {
     this.#records = 0
     this.#bytes = 0
     this.#nextAt = nextAt
+    this.#dueAt = Number.POSITIVE_INFINITY
     return parts
   }
 }

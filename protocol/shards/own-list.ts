@@ -15,6 +15,7 @@ import { type KeptBody, keptBody } from '../records/kept.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
+import { nextRound } from './rounds.ts'
 
 const intervalMinMs = 2000
 const moveIntervalMs = 1000
@@ -54,7 +55,8 @@ export class OwnList {
     const { replica, placement } = this.#init
     const pacedMs = Math.floor((1000 * placement.inventory.nodeCount) / limits.listsPerSecond)
     const intervalMs = Math.max(intervalMinMs, pacedMs)
-    this.#listAt = now + Math.floor(intervalMs / 2) + (hashText(replica.self) % intervalMs)
+    const at = now + Math.floor(intervalMs / 2) + (hashText(replica.self) % intervalMs)
+    this.#listAt = nextRound(at, placement.inventory.nodeCount)
   }
 
   onNodeChanged(now: Millis): void {

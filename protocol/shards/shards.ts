@@ -91,7 +91,7 @@ export class Shards implements ShardFacts {
         isSharded: (body, was) => this.#isInShard(body, was),
         isOwed: () => this.owesList(this.#init.replica.self),
       }),
-      reports: new CapacityReports(),
+      reports: new CapacityReports(() => this.#init.placement.inventory.nodeCount),
     }
     return this.#parts
   }
@@ -188,7 +188,11 @@ export class Shards implements ShardFacts {
 
   /** Returns true if this node has to broadcast its free capacity now. */
   takeCapacityReport(now: Millis): boolean {
-    return this.#parts?.reports.take(this.#init.placement.inventory.nodeCount, now) ?? false
+    if (this.#parts === undefined) return false
+    const { reports } = this.#parts
+    const isDue = reports.take(now)
+    this.#init.placement.availability.expectBroadcast(reports.promisedAt)
+    return isDue
   }
 
   deadline(): Millis | undefined {

@@ -84,6 +84,23 @@ for (const members of [10, 60])
     assert.ok(allocation <= 12 * 20, `${allocation} records`)
   })
 
+shards('in a large cluster, lists and capacity reports share a few broadcasts', () => {
+  const cluster = new Cluster({ members: 60, holders: 3, fullCoresOnly: true })
+  let probed = 0
+  cluster.isLost = (_from, _to, { exchange }) => {
+    probed += exchange?.availability.filter(({ committed }) => committed.cpu > 0).length ?? 0
+    return false
+  }
+  cluster.submit({ count: 40 }, 6)
+  cluster.assertAtRest()
+  const { records } = cluster.metrics.work.broadcasts
+  assert.ok(records < 16, `${records} broadcasts`)
+  assert.ok(probed < 40 * 60, `${probed} entries in probes`)
+  const { availability } = cluster.machines[0].core.parts.placement
+  for (const { id, runtime } of cluster.machines)
+    assert.is(availability.get(id).committed.cpu, runtime.used().cpu)
+})
+
 shards('holders are in different racks, and in each site', () => {
   const labels = (index) => ({ site: index === 7 ? 'edge' : 'main', rack: `r${index % 2}` })
   const cluster = new Cluster({ holders: 3, labels })

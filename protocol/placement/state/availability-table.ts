@@ -91,6 +91,7 @@ export class AvailabilityTable {
   #ownSetAt: Millis | undefined
   /** Since when this member's own entry has been waiting for a broadcast. */
   #ownWaitsSince: Millis | undefined
+  #broadcastAt: Millis | undefined
   /**
    * The greatest counter of this member that others hold. An earlier agent with a clock that was ahead may have sent
    * it.
@@ -138,6 +139,11 @@ export class AvailabilityTable {
     this.#ownWaitsSince = undefined
     this.#append(this.#self, this.#self, now, now)
     return own
+  }
+
+  /** This member's entry waits for a broadcast that is planned for this time. */
+  expectBroadcast(at: Millis | undefined): void {
+    this.#broadcastAt = at
   }
 
   /** When this member repeats its entry, or no longer waits for a broadcast. */
@@ -227,7 +233,8 @@ export class AvailabilityTable {
   }
 
   #ownDueAt(): Millis {
-    return (this.#ownWaitsSince ?? Number.POSITIVE_INFINITY) + ownWaitMs
+    if (this.#ownWaitsSince === undefined) return Number.POSITIVE_INFINITY
+    return (this.#broadcastAt ?? this.#ownWaitsSince) + ownWaitMs
   }
 
   #tellOwn(own: Availability, now: Millis): void {
