@@ -22,13 +22,12 @@ export interface Work extends PlannedWork {
 const cpuMs = {
   start: 3,
   changeAtMember: 1.1,
-  arrivalAtMember: 1,
+  recordAtMember: 0.03,
+  broadcastAtMember: 0.3,
   secondAtMember: 0.03,
   bootAtMember: 5,
   joinAtMember: 1,
 }
-/** Members with a CPU cost are for loads that come in large batches, which share the cost of a step. */
-const cpuMsOfRecordAtMember = { usual: 0.12, batched: 0.04 }
 const memoryMiB = { least: 300, member: 0.25, instance: 0.01 }
 const bytesOfRecordAtMember = 50
 
@@ -55,11 +54,9 @@ export function cpuMsOf(work: Work, scenario: Scenario): number {
   const joins = scenario.start === 'cold' ? members : 0
   const atMemberMs =
     work.boot * (cpuMs.bootAtMember + joins * cpuMs.joinAtMember) +
-    work.records *
-      holderShare(scenario) *
-      cpuMsOfRecordAtMember[scenario.cpuCost ? 'batched' : 'usual'] +
+    work.records * holderShare(scenario) * cpuMs.recordAtMember +
     work.changes * cpuMs.changeAtMember +
-    work.arrivals * cpuMs.arrivalAtMember +
+    work.broadcasts * cpuMs.broadcastAtMember +
     work.seconds * cpuMs.secondAtMember
   return members * atMemberMs + work.starts * cpuMs.start
 }

@@ -19,8 +19,8 @@ export interface PlannedWork {
   records: number
   /** The deaths and returns that each member learns of. */
   changes: number
-  /** Requests that arrive one by one. Their records share no broadcast. */
-  arrivals: number
+  /** The broadcasts that carry records. */
+  broadcasts: number
 }
 
 /** Times count from the start of the safety phase. */
@@ -34,6 +34,9 @@ export type Burst = Span & Partial<PlannedWork>
 
 /** From the start of an instance until it is stable. */
 const stableUs = durationUs(minHealthyDefault)
+
+/** The first batches of a burst go out alone, until the members notice it and gather them. */
+const broadcastsMax = { atOnce: 25, perSecond: 7 }
 
 /** Faults that the other members see as a death and a return. */
 const outages: ReadonlySet<FaultShape['fault']> = new Set([
@@ -67,14 +70,21 @@ export function plannedBursts(scenario: Scenario, topology: Topology): Burst[] {
     const span = spanOf(load, scenario)
     running = Math.max(0, running + starts - ends)
     bursts.push(...starting(span, starts), ending(later(span, starts > 0 ? stableUs : 0), ends))
-    if (load.load === 'arrivals') bursts.push({ ...span, arrivals: arrivalsOf(load, scenario) })
+    if (load.load === 'arrivals') bursts.push({ ...span, broadcasts: arrivalsOf(load, scenario) })
   }
-  return bursts.concat(scenario.faults.flatMap((it) => burstsOf(it, running, scenario, topology)))
+  bursts.push(...scenario.faults.flatMap((it) => burstsOf(it, running, scenario, topology)))
+  return bursts.map((burst) => ({ broadcasts: broadcastsOf(burst), ...burst }))
+}
+
+/** A record that comes alone has its own broadcast. Those of a dense burst share a few. */
+function broadcastsOf({ records = 0, fromUs, toUs }: Burst): number {
+  const { atOnce, perSecond } = broadcastsMax
+  return Math.min(records, atOnce + (perSecond * Math.max(0, toUs - fromUs)) / 1_000_000)
 }
 
 /** The work that is due before this time. */
 export function workUntil(bursts: readonly Burst[], untilUs: number): PlannedWork {
-  const work = { starts: 0, records: 0, changes: 0, arrivals: 0 }
+  const work = { starts: 0, records: 0, changes: 0, broadcasts: 0 }
   for (const burst of bursts) {
     const lengthUs = Math.max(1, burst.toUs - burst.fromUs)
     const share = clamp((untilUs - burst.fromUs) / lengthUs, 0, 1)

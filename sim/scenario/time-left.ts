@@ -19,8 +19,8 @@ const guessedBootUs = 8_000_000
 const guessedRestUs = 10_000_000
 /** Work is done between these times after it is due. */
 const lagUs = { min: 2_000_000, max: 12_000_000 }
-/** Members with a CPU cost start about 1,500 instances a second, however many they are. */
-const startUs = 670
+/** Members with a CPU cost start about so many instances a second. Only with shards do more members start more. */
+const startsPerSecond = { all: 1500, eachWithShards: 30 }
 /** At first the estimate's speed counts, as if it had been measured on this share of the run. */
 const priorShare = 0.1
 
@@ -48,6 +48,9 @@ export function expectedEndUs(run: Run): number {
 
 function backlogUs({ scenario }: Run, bursts: readonly Burst[]): number {
   if (!scenario.cpuCost) return 0
+  const { all, eachWithShards } = startsPerSecond
+  const sharded = scenario.shardHolders === undefined ? 0 : eachWithShards * scenario.members.count
+  const startUs = 1_000_000 / Math.max(all, sharded)
   return Math.max(0, ...bursts.map((it) => (it.starts ?? 0) * startUs - (it.toUs - it.fromUs)))
 }
 
@@ -69,7 +72,7 @@ function splitWork(run: Run): { done: Work; left: Work } {
   const total = workUntil(bursts, endUs - bootUs)
   const due = workUntil(bursts, nowUs - bootUs)
   const overdue = workUntil(late, nowUs - bootUs - backlogUs(run, bursts))
-  const done = { ...due, ...countedWork(run) }
+  const done = countedWork(run)
   // The count shows how far a burst has come. The plan bounds it, so that an error does not carry over to later bursts.
   const leftOf = (kind: keyof PlannedWork): number =>
     total[kind] - clamp(done[kind], overdue[kind], due[kind])
@@ -81,13 +84,13 @@ function splitWork(run: Run): { done: Work; left: Work } {
     starts: Math.max(leftOf('starts'), missing),
     records: Math.max(leftOf('records'), caused - done.records),
     changes: leftOf('changes'),
-    arrivals: leftOf('arrivals'),
+    broadcasts: leftOf('broadcasts'),
     seconds: (endUs - nowUs) / 1_000_000,
   }
   return { done, left }
 }
 
-function countedWork({ scenario, simulator, phase }: Run): Omit<Work, 'arrivals'> {
+function countedWork({ scenario, simulator, phase }: Run): Work {
   const { metrics, machines, memberChanges, nowUs } = simulator
   const changes = memberChanges / machines.length
   const joins = scenario.start === 'cold' ? scenario.members.count : 0
@@ -95,6 +98,7 @@ function countedWork({ scenario, simulator, phase }: Run): Omit<Work, 'arrivals'
     boot: phase === 'boot' && changes < joins ? changes / joins : 1,
     starts: metrics.starts.tasks,
     records: (metrics.work.records.allocation ?? 0) / (machines.length * holderShare(scenario)),
+    broadcasts: Math.max(0, (metrics.work.broadcasts.records ?? 0) - joins),
     changes: Math.max(0, changes - joins),
     seconds: nowUs / 1_000_000,
   }

@@ -8,9 +8,9 @@ import { libraryNames, readScenario } from '../../../sim/scenario/library.ts'
 
 const estimates = suite('sim/scenario/estimate')
 
-function estimateOf(name: string, count: number): Estimate {
+function estimateOf(name: string, count: number, fields = {}): Estimate {
   const scenario = readScenario(name, (read) => ({ ...read, members: { ...read.members, count } }))
-  return estimate(scenario, new Topology(scenario.members))
+  return estimate({ ...scenario, ...fields }, new Topology(scenario.members))
 }
 
 estimates('each scenario takes more with more members', () => {
@@ -21,10 +21,22 @@ estimates('each scenario takes more with more members', () => {
   }
 })
 
-estimates('a load that fills the cluster costs by the square of the members', () => {
-  const growth = (name: string) => estimateOf(name, 10_000).cpuMs / estimateOf(name, 1000).cpuMs
-  assert.is(Math.round(growth('rack-loss')), 10)
-  assert.is(Math.round(growth('many-instances') / 10), 10)
+estimates(
+  'a load that fills the cluster costs by the square of the members, unless it is sharded',
+  () => {
+    const growth = (name: string, fields = {}) =>
+      estimateOf(name, 10_000, fields).cpuMs / estimateOf(name, 1000, fields).cpuMs
+    assert.is(Math.round(growth('rack-loss')), 10)
+    assert.ok(growth('many-instances', { shardHolders: undefined }) > 90)
+    assert.ok(growth('many-instances') < 12, `${growth('many-instances')}`)
+  },
+)
+
+estimates('instances that come at once cost less than those that come one by one', () => {
+  const [load] = readScenario('rack-loss').workload
+  const cpuMs = (within: string): number =>
+    estimateOf('rack-loss', 1000, { faults: [], workload: [{ ...load, within }] }).cpuMs
+  assert.ok(cpuMs('40s') > 2 * cpuMs('1s'))
 })
 
 estimates('only a long run is announced', () => {
