@@ -1,5 +1,6 @@
 /** Parses the command line of `starling sim`. A mistake in it is a UsageError of one line. */
 import { type ParseArgsConfig, parseArgs } from 'node:util'
+import { limits as protocolLimits } from '../../protocol/base/limits.ts'
 import { whatIfsMax } from '../../protocol/contract/what-if.ts'
 import { scenarioLimits as limits } from '../base/limits.ts'
 import { type ActName, type ActWords, isActName } from './acts.ts'
@@ -8,6 +9,7 @@ import { UsageError } from './usage.ts'
 const options = {
   scenario: { type: 'string' },
   members: { type: 'string' },
+  'shard-holders': { type: 'string' },
   seconds: { type: 'string' },
   seed: { type: 'string' },
   seeds: { type: 'string' },
@@ -37,6 +39,7 @@ export interface Flags {
   readonly words: readonly string[]
   readonly scenario: string | undefined
   readonly members: number | undefined
+  readonly shardHolders: number | 'all' | undefined
   readonly seconds: number | undefined
   readonly seed: number
   readonly seeds: number
@@ -89,6 +92,7 @@ export function parseFlags(args: readonly string[]): Flags {
     words,
     scenario,
     members: whole('members', values.members, 1, limits.members),
+    shardHolders: holdersOf(values['shard-holders']),
     seconds: whole('seconds', values.seconds, 1, yearSeconds),
     seed: whole('seed', values.seed, 0, seedMax) ?? 1,
     seeds: seedsGiven ?? 1,
@@ -115,11 +119,16 @@ function withoutFile(words: string[], scenario: string | undefined) {
   return isFile && scenario === undefined ? { words: [], scenario: word } : { words, scenario }
 }
 
+function holdersOf(text: string | undefined): Flags['shardHolders'] {
+  return text === 'all' ? text : whole('shard-holders', text, 2, protocolLimits.shardHolders)
+}
+
 /** The options that do not go with `--from`. */
 const runOptions = [
   'scenario',
   'trace',
   'members',
+  'shard-holders',
   'workers',
   'report',
   'record',

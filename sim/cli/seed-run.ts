@@ -1,7 +1,9 @@
 /** Makes the run of one seed from the command line, and the command that repeats it. Workers use it as well. */
+
 import type { Overrides } from '../scenario/file.ts'
 import { readScenario } from '../scenario/library.ts'
 import { drawScenario, Run, type SeededScenario } from '../scenario/run.ts'
+import type { Scenario } from '../scenario/shape.ts'
 import type { Flags } from './flags.ts'
 import type { Recorded } from './recorded.ts'
 
@@ -17,9 +19,9 @@ export function runOf(
 }
 
 export function scenarioOf(flags: Flags, seed: number, recorded?: Recorded): SeededScenario {
-  const { members, seconds } = flags
+  const { members, shardHolders, seconds } = flags
   const override: Overrides = (scenario) => ({
-    ...scenario,
+    ...withHolders(scenario, shardHolders),
     ...(members !== undefined && { members: { ...scenario.members, count: members } }),
     ...(seconds !== undefined && {
       durations: { ...scenario.durations, safety: `${seconds}s` },
@@ -30,14 +32,21 @@ export function scenarioOf(flags: Flags, seed: number, recorded?: Recorded): See
   return { ...readScenario(flags.scenario, override), seed }
 }
 
+function withHolders(scenario: Scenario, shardHolders: Flags['shardHolders']): Scenario {
+  if (shardHolders === undefined) return scenario
+  const { shardHolders: _, ...unsharded } = scenario
+  return shardHolders === 'all' ? unsharded : { ...scenario, shardHolders }
+}
+
 export function commandOf(flags: Flags, seed: number): string {
-  const { scenario, members, seconds, trace, speed, words } = flags
+  const { scenario, members, shardHolders, seconds, trace, speed, words } = flags
   const parts = [
     'starling sim',
     scenario !== undefined && `--scenario ${scenario}`,
     trace !== undefined && `--trace ${trace} ${words[0]}`,
     speed !== undefined && `--speed ${speed}`,
     members !== undefined && `--members ${members}`,
+    shardHolders !== undefined && `--shard-holders ${shardHolders}`,
     seconds !== undefined && `--seconds ${seconds}`,
     `--seed ${seed}`,
   ]

@@ -31,6 +31,7 @@ export const fullUsage = `usage: starling sim [options]            run a scenari
 what to run
   --scenario NAME|FILE    a scenario of the library, or a YAML file; without it one is drawn from the seed
   --members N             use N machines instead of the scenario's number
+  --shard-holders N|all   keep the allocations of each service on N nodes, or on all
   --seconds N             simulate N seconds of load and faults instead of the scenario's time
   --seed N                the seed of all random choices: the same seed gives the same run (1)
   --seeds N               run N seeds, and print a line for each (1)

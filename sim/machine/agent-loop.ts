@@ -33,7 +33,7 @@ type Handshake = () => void
 
 export class AgentLoop {
   readonly #machine: LoopMachine
-  readonly #worst: Metrics['agentCpu']
+  readonly #cpu: Metrics['agentCpu']
   readonly #step: (event: Event) => void
   readonly #urgent: Waiting[] = []
   readonly #others: (Waiting | Handshake)[] = []
@@ -44,9 +44,9 @@ export class AgentLoop {
   #usedUs = 0
 
   /** `step` has to call `charge` before it performs the effects. */
-  constructor(machine: LoopMachine, worst: Metrics['agentCpu'], step: (event: Event) => void) {
+  constructor(machine: LoopMachine, cpu: Metrics['agentCpu'], step: (event: Event) => void) {
     this.#machine = machine
-    this.#worst = worst
+    this.#cpu = cpu
     this.#step = step
   }
 
@@ -78,7 +78,8 @@ export class AgentLoop {
     const second = Math.floor(nowUs / secondUs)
     this.#usedUs = (second === this.#second ? this.#usedUs : 0) + us
     this.#second = second
-    this.#worst.usedPpm = Math.max(this.#worst.usedPpm, Math.min(secondUs, this.#usedUs))
+    this.#cpu.totalUs += us
+    this.#cpu.usedPpm = Math.max(this.#cpu.usedPpm, Math.min(secondUs, this.#usedUs))
   }
 
   /** The agent has ended, and with it all that waited. */
@@ -105,7 +106,7 @@ export class AgentLoop {
         this.#machine.after(cpuCost.connectionUs, next)
         continue
       }
-      this.#worst.waitUs = Math.max(this.#worst.waitUs, nowUs - next.sinceUs)
+      this.#cpu.waitUs = Math.max(this.#cpu.waitUs, nowUs - next.sinceUs)
       this.#step(next.event)
     }
     this.#isWaking = false

@@ -35,8 +35,8 @@ export class Metrics {
   readonly placement = new Histogram()
   /** The same for the jobs with a priority above the usual one. */
   readonly urgent = new Histogram()
-  /** The largest share of a second for which an agent was busy, and the longest wait of an event for it. */
-  readonly agentCpu = { usedPpm: 0, waitUs: 0 }
+  /** The largest share of a second for which an agent was busy, the longest wait for one, and the time of all. */
+  readonly agentCpu = { usedPpm: 0, waitUs: 0, totalUs: 0 }
   #firstWantedUs: number | undefined
   #lastPlacedUs = 0
   #placedSlots = 0

@@ -1,4 +1,7 @@
 /** Makes the report of a run. It also works for a run that was interrupted. */
+import { weightOf } from '../../protocol/base/memory.ts'
+import { remembered } from '../../protocol/base/remembered.ts'
+import type { Value } from '../../protocol/base/value.ts'
 import { measureAutoscaling } from '../autoscale/measures.ts'
 import { conditions } from '../base/condition.ts'
 import { promiseOf } from '../fuzz/finding.ts'
@@ -125,7 +128,18 @@ export function measure(run: Run): Measured {
     'utilisation.memory': sampler.most.memory,
     'utilisation.gpu': sampler.most.gpu,
     ...workload.lookups.measures(),
+    'agent.time': scenario.cpuCost ? metrics.agentCpu.totalUs / machines.length : undefined,
+    'agent.state': scenario.cpuCost ? meanStateBytes(run) : undefined,
   }
+}
+
+/** The records as a replica weighs them, without its indexes. */
+function meanStateBytes({ simulator }: Run): number {
+  const weigh = remembered((record: object) => weightOf(record as Value))
+  const up = simulator.up()
+  let bytes = 0
+  for (const { core } of up) for (const record of core.view().records()) bytes += weigh(record)
+  return Math.round(bytes / Math.max(1, up.length))
 }
 
 /**

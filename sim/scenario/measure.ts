@@ -178,6 +178,12 @@ export const measures = {
     better: less,
     about: 'until the DHT names a provider, or has none',
   },
+  'agent.time': { unit: 'duration', better: less, about: 'the CPU time of an average agent' },
+  'agent.state': {
+    unit: 'count',
+    better: less,
+    about: 'bytes of memory for the records of an average agent at the end',
+  },
 } as const satisfies { readonly [name: string]: Measure }
 
 export type MeasureName = keyof typeof measures

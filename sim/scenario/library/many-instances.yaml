@@ -11,6 +11,7 @@ links:
   sameRegion: { latency: 150us..600us, jitter: 100us }
 start: warm
 cpuCost: true
+shardHolders: 3
 workload:
   - { load: jobs, at: 1s, within: 1s, fill: 80%, count: 200, cpu: 100, memory: 128, ports: 0% }
 durations: { safety: 10s, liveness: 300s }

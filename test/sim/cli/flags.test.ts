@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { parseFlags } from '../../../sim/cli/flags.ts'
+import { commandOf, scenarioOf } from '../../../sim/cli/seed-run.ts'
 import { UsageError } from '../../../sim/cli/usage.ts'
 
 const flags = suite('sim/cli/flags')
@@ -14,12 +15,21 @@ flags('words and numbers', () => {
   assert.equal([traced.trace, traced.words, traced.speed], ['alibaba-gpu-2023', ['DIR'], 2.5])
 })
 
+flags('--shard-holders replaces the setting of the scenario', () => {
+  const given = (holders: string) =>
+    parseFlags(['--scenario', 'many-instances', '--shard-holders', holders])
+  assert.is(scenarioOf(given('2'), 1).shardHolders, 2)
+  assert.is(scenarioOf(given('all'), 1).shardHolders, undefined)
+  assert.match(commandOf(given('all'), 1), '--shard-holders all')
+})
+
 const refused: [string[], RegExp][] = [
   [['--sed', '7'], /Unknown option '--sed'/],
   [['--seed', 'x'], /--seed: x is not a whole number/],
   [['--seed', '-1'], /seed/],
   [['--members', '0'], /--members: must be from 1 to 1000000/],
   [['--members', '1e4'], /--members: 1e4 is not a whole number/],
+  [['--shard-holders', '1'], /--shard-holders: must be from 2 to/],
   [['--members'], /members/],
   [['--speed', '2'], /--speed needs --trace/],
   [['--trace', 'x', 'DIR', '--speed', '0'], /--speed: 0 is not a number above 0/],
