@@ -22,7 +22,7 @@ export interface Work extends PlannedWork {
 const cpuMs = {
   start: 3,
   changeAtMember: 1.1,
-  recordAtMember: 0.03,
+  recordAtMember: 0.04,
   broadcastAtMember: 0.3,
   secondAtMember: 0.03,
   bootAtMember: 5,

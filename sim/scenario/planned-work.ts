@@ -35,6 +35,9 @@ export type Burst = Span & Partial<PlannedWork>
 /** From the start of an instance until it is stable. */
 const stableUs = durationUs(minHealthyDefault)
 
+/** Members that fail together are declared down one by one, within this time. */
+const detectionUs = 3_000_000
+
 /** The first batches of a burst go out alone, until the members notice it and gather them. */
 const broadcastsMax = { atOnce: 25, perSecond: 7 }
 
@@ -135,7 +138,7 @@ function burstsOf(
   const moved = displacing.has(fault.fault) ? (running * struck) / members : 0
   return [
     { ...span, changes: changes * witnesses },
-    ...starting(span, moved),
+    ...starting({ ...span, toUs: span.toUs + (changes > 0 ? detectionUs : 0) }, moved),
     { ...repair, changes },
     ending(fault.fault === 'drain' ? later(span, stableUs) : repair, moved),
   ]

@@ -98,7 +98,7 @@ function countedWork({ scenario, simulator, phase }: Run): Work {
     boot: phase === 'boot' && changes < joins ? changes / joins : 1,
     starts: metrics.starts.tasks,
     records: (metrics.work.records.allocation ?? 0) / (machines.length * holderShare(scenario)),
-    broadcasts: Math.max(0, (metrics.work.broadcasts.records ?? 0) - joins),
+    broadcasts: metrics.work.broadcasts.records ?? 0,
     changes: Math.max(0, changes - joins),
     seconds: nowUs / 1_000_000,
   }

@@ -26,7 +26,7 @@ estimates(
   () => {
     const growth = (name: string, fields = {}) =>
       estimateOf(name, 10_000, fields).cpuMs / estimateOf(name, 1000, fields).cpuMs
-    assert.is(Math.round(growth('rack-loss')), 10)
+    assert.is(Math.ceil(growth('rack-loss')), 10)
     assert.ok(growth('many-instances', { shardHolders: undefined }) > 90)
     assert.ok(growth('many-instances') < 12, `${growth('many-instances')}`)
   },

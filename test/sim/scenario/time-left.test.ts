@@ -48,7 +48,10 @@ for (const [name, fields] of Object.entries(cases))
     const run = new Run({ ...parseScenario(text, 'steady.yaml'), seed: 1 })
     const { work, starts } = run.simulator.metrics
     const elapsedMs = (): number =>
-      (work.records.allocation ?? 0) / 8 + 3 * starts.tasks + 1.5 * run.simulator.memberChanges
+      (work.records.allocation ?? 0) / 20 +
+      3 * (work.broadcasts.records ?? 0) +
+      3 * starts.tasks +
+      1.5 * run.simulator.memberChanges
     const totalsMs = Array.from(run.steps(), () => elapsedMs() + timeLeftMs(run, elapsedMs()))
     const shares = totalsMs.slice(4).map((ms) => ms / elapsedMs())
     const [min, max] = [Math.min(...shares), Math.max(...shares)]
