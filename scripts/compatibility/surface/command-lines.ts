@@ -90,6 +90,7 @@ const lines: readonly (string | CommandLine)[] = [
   'quotas --json',
   'preemption off --json',
   'preemption --json',
+  'shards --json',
   'mesh off --json',
   'mesh --json',
   'mesh paths --json',
