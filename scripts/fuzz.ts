@@ -71,8 +71,6 @@ function planOf(): Plan {
     wrongUsage(usage, '--long cannot be combined with --plain, --mesh or --nat')
   if (values.controllers && (values.long || values.plain || values.mesh || values.nat))
     wrongUsage(usage, '--controllers cannot be combined with --long, --plain, --mesh or --nat')
-  if (values.controllers && values.shards)
-    wrongUsage(usage, '--controllers cannot be combined with --shards')
   if (!values.controllers && (values.subjects ?? values.without) !== undefined)
     wrongUsage(usage, '--subjects and --without need --controllers')
   const usual = values.controllers ? '3..5' : values.plain ? '5..30' : '3..7'

@@ -28,7 +28,9 @@ export async function fuzzControllers(
   const { runSeed } = await import('./run.ts')
   const { subjects } = await import('./subjects.ts')
   for (const name of plan.subjects ?? []) requireKnown('subjects', name, subjects)
-  const options = { ...plan, subjects: plan.subjects ?? mutation?.subjects }
+  // A mutation has shards only if it needs them.
+  const hasShards = plan.hasShards || (mutation && (mutation.hasShards ?? false))
+  const options = { ...plan, hasShards, subjects: plan.subjects ?? mutation?.subjects }
   const totals = new Map<string, number>()
   let [ran, broken] = [0, 0]
   while (ran < plan.seeds && performance.now() < plan.endMs) {

@@ -4,6 +4,7 @@ import { Volumes } from '../../protocol/placement/state/volumes.ts'
 
 export interface Mutation {
   readonly subjects: readonly string[]
+  readonly hasShards?: boolean
   /** The checker that must fail. */
   readonly checker: string
   /** The test begins its search here, to save time. */
@@ -143,6 +144,12 @@ export const mutations: { readonly [name: string]: Mutation } = {
       ['scheduled/upload.ts', 'await this.#confirmState()', '{}'],
       ['scheduled/upload.ts', 'this.#isConfirmedByAll &&', ''],
     ],
+  },
+  'unknown-allocations': {
+    subjects: [],
+    hasShards: true,
+    checker: 'pod lists',
+    edits: [['shared/checked-view.ts', '!interests.knows(...scopes)', 'false']],
   },
 }
 

@@ -1,6 +1,7 @@
 /** One seed of the controller fuzzer: a cluster forms, clients work under faults, and then it must recover. */
 import type { Config } from '../../protocol/base/config.ts'
 import { Random } from '../../protocol/base/random.ts'
+import { Shards } from './subjects/shards.ts'
 import { subjects } from './subjects.ts'
 import { pinGlobals } from './world/determinism.ts'
 import { endFaults, faults } from './world/faults.ts'
@@ -14,6 +15,8 @@ export interface Options {
   readonly membersMax: number
   /** The default is a random subset. */
   readonly subjects?: readonly string[] | undefined
+  /** The default is one seed in four. */
+  readonly hasShards?: boolean | undefined
 }
 
 export interface Run extends Pick<World, 'findings' | 'counts' | 'trace'> {
@@ -29,10 +32,12 @@ export async function runSeed(seed: number, options: Options): Promise<Run> {
   const drawn = Array.from({ length: 2 + random.below(3) }, () =>
     random.chance(1, 3) ? 'partition' : random.pick(Object.keys(faults))!,
   )
-  const world = new World(random, drawConfig(random))
+  const { hasShards = seed % 4 === 0 } = options
+  const world = new World(random, drawConfig(random), hasShards)
   const unpin = pinGlobals(new Random(~seed), () => world.now)
   try {
     for (const name of names) world.use(subjects[name]!)
+    if (hasShards) world.use(Shards)
     await setUp(world, members)
     for (const name of drawn) await strike(world, name)
     await recover(world)
@@ -48,7 +53,7 @@ export async function runSeed(seed: number, options: Options): Promise<Run> {
     findings,
     counts,
     trace,
-    about: `${members} members  ${names.join()}  ${drawn.join(' ')}`,
+    about: `${members} members  ${names.join()}${hasShards ? ' with shards' : ''}  ${drawn.join(' ')}`,
   }
 }
 

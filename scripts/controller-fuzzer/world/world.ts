@@ -18,6 +18,7 @@ const startMs = Date.UTC(2030, 0)
 export class World {
   readonly random: Random
   readonly config: Partial<Config>
+  readonly hasShards: boolean
   readonly agents: Agents
   readonly network: Network
   readonly machines = new Map<MemberId, Machine>()
@@ -42,7 +43,8 @@ export class World {
   readonly #nodes = new Map<MemberId, Node>()
   #lastNumber = 0
 
-  constructor(random: Random, config: Partial<Config>) {
+  constructor(random: Random, config: Partial<Config>, hasShards = false) {
+    this.hasShards = hasShards
     this.random = random
     this.config = config
     this.agents = new Agents({
@@ -52,7 +54,10 @@ export class World {
       random,
       news: 'all',
       runtimes: ['process', 'docker'],
-      nodeOf: (member) => this.machines.get(member)!.description,
+      nodeOf: (member) => ({
+        ...(hasShards && { holdsShards: true }),
+        ...this.machines.get(member)!.description,
+      }),
       isLost: (from, to) => this.drawLoss() || this.oneWayCuts.has(`${from} ${to}`),
       isQuiet: true,
       onStep: (member) => this.#nodes.get(member)?.onStep(),

@@ -32,6 +32,7 @@ import { noteFate, ownersOf } from '../../../../node/compat/kubernetes/store/own
 import { secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { settingsOf } from '../../../../node/compat/kubernetes/translate/settings.ts'
+import { isNotReady } from '../../../../node/compat/shared/checked-view.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import { readBundle } from '../../../../protocol/records/bundle.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
@@ -39,7 +40,7 @@ import type { Node } from '../../world/node.ts'
 import type { Subject } from '../../world/subject.ts'
 import type { World } from '../../world/world.ts'
 import { type Finding, Ledger, objectsIn } from './ledger.ts'
-import { definition, drawnKinds, manifestOf } from './manifests.ts'
+import { definition, drawnKinds, manifestOf, shardedKinds } from './manifests.ts'
 
 interface Target {
   readonly resource: Resource
@@ -218,7 +219,8 @@ export class Kubernetes implements Subject {
       .documents.keysOf('namespaces')
       .map((key) => key.slice(1))
     const namespace = random.pick(['default', 'default', ...created])!
-    const [kind, name] = [random.pick(drawnKinds)!, `o${this.#world.nextNumber()}`]
+    const drawn = this.#world.hasShards ? [...drawnKinds, ...shardedKinds] : drawnKinds
+    const [kind, name] = [random.pick(drawn)!, `o${this.#world.nextNumber()}`]
     for (const each of kind === 'PersistentVolumeClaim' ? [kind, 'Deployment'] : [kind]) {
       const object = manifestOf(each, name, namespace, random)
       await this.#create(store, withMetadata(object, this.#drawOwners(store, object)))
@@ -279,7 +281,7 @@ export class Kubernetes implements Subject {
 }
 
 function targetsIn(store: Store): Target[] {
-  const state = store.state()
+  const state = store.state().partial
   return [...objectsIn(state)].flatMap(([name, object]) => {
     const resource = resourceOfDocument(state, state.documents.get(name)!)
     const held = resource && find(state, { resource, ...namedBy(object) })
@@ -288,5 +290,5 @@ function targetsIn(store: Store): Target[] {
 }
 
 function ignoreRefusal(error: unknown): void {
-  if (!(error instanceof StatusError)) throw error
+  if (!(error instanceof StatusError) && !isNotReady(error)) throw error
 }

@@ -28,6 +28,9 @@ export const drawnKinds = [
   'Namespace',
 ]
 
+/** A ReplicaSet has no volume here, so its pods can be sharded. */
+export const shardedKinds = ['ReplicaSet', 'ReplicaSet']
+
 const labels = { app: 'web' }
 
 /** A Deployment uses the claim that has its name. */
@@ -48,7 +51,7 @@ export function manifestOf(
       spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
     }
   // The larger size is stored in parts.
-  if (kind !== 'Deployment')
+  if (kind !== 'Deployment' && kind !== 'ReplicaSet')
     return {
       ...base,
       data: { k: randomBytes(random.chance(1, 8) ? 36_000 : 6).toString('base64') },
@@ -57,7 +60,9 @@ export function manifestOf(
     { name: 'main', image: 'app', volumeMounts: [{ name: 'data', mountPath: '/d' }] },
   ]
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: name } }]
-  const template = { metadata: { labels }, spec: { containers, volumes } }
+  const stateless = { containers: [{ name: 'main', image: 'app' }] }
+  const spec = kind === 'Deployment' ? { containers, volumes } : stateless
+  const template = { metadata: { labels }, spec }
   return {
     ...base,
     apiVersion: 'apps/v1',
