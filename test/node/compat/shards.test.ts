@@ -230,4 +230,20 @@ test('Marathon creates an app once, kills an unknown task, and ends no deploymen
     cluster.until(hasEnded, 'the deployment ends')
   }))
 
+test('a Mesos subscriber gets all tasks, and its stream ends when they are unknown', () =>
+  ShardedWorld.run(async (world) => {
+    const job = await deploy(world)
+    world.forget(job)
+    const headers = { 'content-type': 'application/json', accept: 'application/json' }
+    const subscribe = (): Promise<Response> =>
+      fetch(`${world.url}/mesos/api/v1`, { method: 'POST', headers, body: '{"type":"SUBSCRIBE"}' })
+    const stream = await subscribe()
+    world.forget(job)
+    world.cutFromSteward(job)
+    const events = await stream.text()
+    assert.is(new Set(events.match(/web\d+\.\d\.[0-9a-f]{8}/g)).size, 2)
+    assert.not.match(events, 'TASK_UPDATED')
+    assert.is((await subscribe()).status, 503)
+  }))
+
 test.run()
