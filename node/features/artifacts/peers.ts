@@ -14,7 +14,6 @@ import { having, readJson, unlimitedText } from '../../base/json/shapes.ts'
 import { passOn } from '../../base/pass-on.ts'
 import type { Network } from '../../cluster/network/network.ts'
 import { fileType } from '../../http/archive.ts'
-import type { Resolver } from '../../tasks/services/resolver/resolver.ts'
 import type { Supply } from './arrival.ts'
 import { ArtifactFailure, artifactProblems } from './sources/failure.ts'
 
@@ -43,8 +42,6 @@ export interface Cluster {
 
 export interface AgentLinks {
   readonly network: Pick<Network, 'self' | 'openStream'>
-  /** Without it, the view has the endpoints of all services. */
-  readonly resolver?: Pick<Resolver, 'resolve'>
   view(): ClusterView
 }
 

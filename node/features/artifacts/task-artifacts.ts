@@ -2,6 +2,8 @@
 import { createReadStream } from 'node:fs'
 import type { FetchFiles } from '../../../protocol/contract/effect.ts'
 import { type ArtifactSpec, isArchiveName } from '../../../protocol/records/job/artifact.ts'
+import type { Context } from '../../api/feature.ts'
+import { requireEndpoints } from '../../api/services/require-endpoints.ts'
 import { FilesFailure } from '../../base/archive/failure.ts'
 import { artifactLimits } from '../../base/limits.ts'
 import { filesNeededBy } from '../../http/job-file/needed-files.ts'
@@ -23,8 +25,6 @@ import { ArtifactFailure } from './sources/failure.ts'
 import { fileNameOf, thisMachine } from './sources/sources.ts'
 import { ArtifactStore } from './store.ts'
 
-const resolveMs = 5000
-
 export class TaskArtifacts {
   readonly artifacts: Artifacts
   readonly #store: ArtifactStore
@@ -33,11 +33,15 @@ export class TaskArtifacts {
   readonly #view: AgentLinks['view']
   readonly #starting = new Map<string, PromiseWithResolvers<never>>()
 
-  constructor(dataDirectory: string, links: AgentLinks, gate: DeletionGate) {
+  constructor(
+    dataDirectory: string,
+    links: AgentLinks & Pick<Context, 'backend'>,
+    gate: DeletionGate,
+  ) {
     const [store, cluster] = [new ArtifactStore(dataDirectory), clusterOf(links)]
     this.#store = store
     const findService = async (name: string) => {
-      await links.resolver?.resolve(name, resolveMs)
+      await requireEndpoints(links.backend, [name])
       return links.view().service(name)
     }
     this.artifacts = new Artifacts(store, cluster, { ...thisMachine, findService })

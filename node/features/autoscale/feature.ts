@@ -1,8 +1,8 @@
 /** Measures the load of autoscaled jobs on this node, and reports it to the core. */
 import type { Context, Feature } from '../../api/feature.ts'
+import { requireEndpoints } from '../../api/services/require-endpoints.ts'
 import { LoadReporter } from './load-reporter.ts'
 import { autoscaleRoute } from './routes.ts'
-import { answerMs } from './sources.ts'
 import type { Traffic } from './traffic/meters.ts'
 
 export interface AutoscaleFeature extends Feature {
@@ -16,7 +16,7 @@ export function autoscaleFeature(context: Context): AutoscaleFeature {
     view,
     tell,
     logger,
-    loadService: (name) => context.resolver.resolve(name, answerMs),
+    loadService: (name) => requireEndpoints(backend, [name]),
     stats: backend.stats,
     secret: (name) => secrets.valueOf(name),
   })

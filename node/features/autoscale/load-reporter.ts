@@ -22,7 +22,7 @@ export interface LoadReporterInit {
   readonly stats: ReadStats
   secret(name: string): string
   tell(event: Event): void
-  /** Resolves when the view has the endpoints of the service, or after a time limit. */
+  /** Resolves when the view has the endpoints of the service. Rejects if they do not arrive. */
   loadService?(name: string): Promise<unknown>
   readonly logger: Pick<Logger, 'warn'>
 }
