@@ -124,7 +124,9 @@ export class Evaluator {
     const rest = this.#restOfPlan(job, now)
     if (rest === undefined) return this.#planAnew(evaluation)
     this.#pacedUntil.set(id, now + Math.floor(job.count / openSlotsPerMs))
-    return this.#place(rest, evaluation)
+    if (rest.place.length > 0) return this.#place(rest, evaluation)
+    this.#wakeAt(id, rest.wakeAt)
+    return 0
   }
 
   #restOfPlan(job: Job, now: Millis): JobPlan | undefined {

@@ -1,6 +1,7 @@
 /**
  * Keeps the plan of a large service while its new slots are placed. A steward asks only a few hosts at a time, and to
- * reconcile all slots after each answer would cost the square of their number.
+ * reconcile all slots after each answer would cost the square of their number. So would the news of each instance that
+ * it runs, and that it is stable.
  */
 import { earliest } from '../../base/deadline.ts'
 import type { JobId, Millis } from '../../base/id.ts'
@@ -16,11 +17,12 @@ const keptMs = 1000
 export class OpenPlans {
   readonly #plans = new SparseMap<JobId, JobPlan>()
 
-  /** Keeps the plan if it does nothing but place slots that have no allocation. */
+  /** Keeps the plan if it only places slots that have no allocation, or keeps all slots as they are. */
   keep(job: Job, plan: JobPlan, allocations: readonly Placed[], now: Millis): void {
     const { place, replace, move, stop } = plan
     if (job.spec.type !== 'service' || fallbackOf(job) !== undefined) return
-    if (place.length === 0 || replace.length + move.length + stop.length > 0) return
+    if (place.length === 0 && plan.keep.length < job.count) return
+    if (replace.length + move.length + stop.length > 0) return
     if (withoutAllocation(place, allocations).length < place.length) return
     this.#plans.set(job.id, { ...plan, wakeAt: earliest(plan.wakeAt, now + keptMs) })
   }
@@ -29,6 +31,7 @@ export class OpenPlans {
   restOf(id: JobId, allocations: readonly Placed[], now: Millis): JobPlan | undefined {
     const plan = this.#plans.get(id)
     if (plan === undefined || now >= plan.wakeAt!) return undefined
+    if (plan.place.length === 0) return plan
     const place = withoutAllocation(plan.place, allocations)
     return place.length === 0 ? undefined : { ...plan, place }
   }

@@ -87,6 +87,22 @@ steward('a large job that is still starting replaces a lost instance at once', (
   assert.is(stage.takeAsked()[0]!.request.slot, first[0]!.request.slot)
 })
 
+steward('a large job that is complete replaces a lost instance at once', () => {
+  const stage = Stage.of(4)
+  stage.drain('m1')
+  const tasks = [task({ resources: { cpu: 1, memory: 4 } })]
+  stage.putJob(spec({ id: jobOf(stage, 'm1'), count: 64, tasks }))
+  const asked: Asked[] = []
+  for (let round = 0; round < 10; round++) {
+    asked.push(...stage.acceptAll())
+    stage.pass(10)
+  }
+  assert.is(asked.length, 64)
+  stage.setState(asked[0]!.to, 'down')
+  stage.pass(10)
+  assert.is(stage.takeAsked()[0]!.request.slot, 0)
+})
+
 steward('only the steward of a job asks', () => {
   const stage = Stage.of(5)
   const mine = jobOf(stage, 'm1')
