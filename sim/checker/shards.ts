@@ -19,9 +19,12 @@ export function shardFindings(simulator: Simulator): string[] {
   const setting = first?.record(shardsKey)
   if (first === undefined || setting === undefined) return []
   const views = new Map(up.map(({ id, core }) => [id, core.view()]))
+  const asked = witnesses([...views.keys()], witnessesMax)
+  // Lists come last, and a run asks each second until then. So the cheap comparison is first.
+  const late = wrongNodeCounts(first, views)
+  if (late.length > 0) return late
   const own = [...views].flatMap(([member, view]) => view.allocations({ member }))
   const byJob = Map.groupBy(own, ({ body }) => body.job)
-  const asked = witnesses([...views.keys()], witnessesMax)
   const readersOf = (job: JobId): MemberId[] => [
     ...(first.holdersOf(job) ?? []),
     ...asked.filter(
@@ -49,17 +52,23 @@ function wrongCounts(view: ClusterView, views: ReadonlyMap<MemberId, ClusterView
     const { live, running, healthy } = at?.job(job) ?? {}
     return `${live} ${running} ${healthy}`
   }
+  const jobs = view
+    .shardedJobs({ prefix: '' })
+    .filter((job) => ofJob(view, job) !== ofJob(views.get(view.stewardOf(job)!), job))
+  return [...jobs.map((job) => wrongSummary(view, job)), ...wrongNodeCounts(view, views)]
+}
+
+function wrongNodeCounts(view: ClusterView, views: ReadonlyMap<MemberId, ClusterView>): string[] {
   const ofNode = (at: ClusterView, host: MemberId): string => {
     const { instances, committed } = at.node(host) ?? {}
     return `${instances} ${committed?.cpu} ${committed?.memory}`
   }
-  const jobs = view
-    .shardedJobs({ prefix: '' })
-    .filter((job) => ofJob(view, job) !== ofJob(views.get(view.stewardOf(job)!), job))
   const hosts = [...views].filter(([host, own]) => ofNode(view, host) !== ofNode(own, host))
-  return [...jobs, ...hosts.map(([host]) => host)].map(
-    (subject) => `S3: ${view.self} has a wrong summary of ${subject}`,
-  )
+  return hosts.map(([host]) => wrongSummary(view, host))
+}
+
+function wrongSummary(view: ClusterView, subject: string): string {
+  return `S3: ${view.self} has a wrong summary of ${subject}`
 }
 
 function versionIn(view: ClusterView, { member, body }: AllocationView): string | undefined {
