@@ -69,7 +69,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'certificate-check': {
     subjects: ['certificates'],
     checker: 'S14 certificates',
-    seed: 50,
+    seed: 115,
     edits: [['certificates/orders.ts', "typeof parsed === 'string'", 'false']],
   },
   'acme-lock': {
@@ -96,7 +96,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'reinstalled-definition': {
     subjects: ['kubernetes'],
     checker: 'S14 definitions',
-    seed: 26,
+    seed: 49,
     edits: [
       ['controllers/garbage.ts', 'if (isOfPresent) return undefined', ''],
       ['controllers/restorer.ts', "typeof definedAt === 'number'", 'false'],
@@ -111,7 +111,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'claim-proof': {
     subjects: ['kubernetes'],
     checker: 'S14 claims',
-    seed: 21,
+    seed: 62,
     edits: [['controllers/garbage.ts', 'isRestorable(subject) ?', 'true ?']],
   },
   'staged-deletion': {
