@@ -127,6 +127,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
   'complete-restore': {
     subjects: ['restores'],
     checker: 'restored data',
+    seed: 184,
     patch() {
       const { restoreOf } = Volumes.prototype
       Volumes.prototype.restoreOf = function (job) {
