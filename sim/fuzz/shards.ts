@@ -3,6 +3,18 @@ import { Random } from '../../protocol/base/random.ts'
 import type { SeededScenario } from '../scenario/draw.ts'
 import { checkedScenario } from './mixed.ts'
 
+/** A steward keeps the plan of such a job between evaluations. */
+const largeJob = {
+  load: 'jobs',
+  at: '6s',
+  jobs: 1,
+  group: 'large',
+  count: '64..80',
+  cpu: 10,
+  memory: 16,
+  ports: '0%',
+}
+
 export function hasShards(seed: number): boolean {
   return new Random(seed ^ 0x73686473).chance(1, 4)
 }
@@ -24,6 +36,7 @@ export function withShards({ seed, ...scenario }: SeededScenario): SeededScenari
     { load: 'arrivals', at: '5s', mean: '20s', acts, ...jobs },
     { load: 'lookups', at: '5s', mean: '30s' },
     ...(random.chance(1, 2) ? [switches] : []),
+    ...(random.chance(1, 16) ? [largeJob] : []),
   ]
   const about = `${scenario.about}, shards`
   return checkedScenario(seed, { ...scenario, about, shardHolders: 2, workload, idleKnobs: 'tell' })

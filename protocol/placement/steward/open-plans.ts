@@ -6,7 +6,8 @@
 import { earliest } from '../../base/deadline.ts'
 import type { JobId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
-import type { Job } from '../job/job.ts'
+import { isEnded } from '../../records/allocation.ts'
+import { isCurrent, type Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import type { Placed } from '../state/placed.ts'
 import type { JobPlan, SlotToPlace } from './job-plan.ts'
@@ -21,7 +22,7 @@ export class OpenPlans {
   keep(job: Job, plan: JobPlan, allocations: readonly Placed[], now: Millis): void {
     const { place, replace, move, stop } = plan
     if (job.spec.type !== 'service' || fallbackOf(job) !== undefined) return
-    if (place.length === 0 && plan.keep.length < job.count) return
+    if (place.length === 0 && (plan.keep.length < job.count || isChanging(job, allocations))) return
     if (replace.length + move.length + stop.length > 0) return
     if (withoutAllocation(place, allocations).length < place.length) return
     this.#plans.set(job.id, { ...plan, wakeAt: earliest(plan.wakeAt, now + keptMs) })
@@ -40,6 +41,12 @@ export class OpenPlans {
   drop(id: JobId): void {
     this.#plans.delete(id)
   }
+}
+
+/** The next step of an update or a move follows at once when an instance becomes stable. */
+function isChanging(job: Job, allocations: readonly Placed[]): boolean {
+  const left = allocations.filter(({ body }) => !isEnded(body.state))
+  return left.length > job.count || left.some(({ body }) => !isCurrent(job, body))
 }
 
 function withoutAllocation(
