@@ -74,6 +74,7 @@ export class ShardExchange {
         job,
         checksum: this.#checksumOf(job),
         isComplete: this.#isInformedSteward(job, now),
+        isCopy: this.#isInformedDeputy(job),
       }),
       onUnanswered: (to, records, now) => this.#detour(to, records, now),
     })
@@ -175,9 +176,10 @@ export class ShardExchange {
     for (const check of message.subscribed) this.#onSubscribed(from, check, now)
   }
 
-  #onCheck(from: MemberId, { job, checksum, isComplete }: ShardCheck, now: Millis): void {
+  #onCheck(from: MemberId, { job, checksum, isComplete, isCopy }: ShardCheck, now: Millis): void {
     const isEqual = checksum === this.#checksumOf(job)
     if (from === this.#stewardOf(job)) this.#setConfirmed(job, isEqual && isComplete, now)
+    if (isEqual && isCopy) this.#noteCopied(job)
     if (isEqual) return
     this.#sendAll(from, job, now)
     this.#outbox.add(from, 'wanted', job, now)
@@ -185,11 +187,33 @@ export class ShardExchange {
 
   #onSubscribed(from: MemberId, { job, checksum }: ShardCheck, now: Millis): void {
     const hasRoom = this.#jobs.has(job) || this.#jobs.size < limits.trackedShards
-    if (this.#stewardOf(job) !== this.#self || !hasRoom) return
-    this.#track(job, now).receivers.add(from)
-    this.#subscriptions.addSubscriber(job, from, now)
+    if (this.#stewardOf(job) === this.#self && hasRoom) {
+      this.#track(job, now).receivers.add(from)
+      this.#subscriptions.addSubscriber(job, from, now)
+    } else if (!this.#isInformedDeputy(job)) return
     if (checksum !== this.#checksumOf(job)) this.#sendAll(from, job, now)
     this.#outbox.add(from, 'checks', job, now)
+  }
+
+  /** A frozen steward is declared down only after half a minute. Until then the other holders are polled. */
+  #subscribe(job: JobId, steward: MemberId, now: Millis): void {
+    if (steward === this.#self)
+      return this.#setConfirmed(job, this.#isInformedSteward(job, now), now)
+    this.#outbox.add(steward, 'subscribed', job, now)
+    if (!this.#outbox.isSilent(steward)) return
+    if (this.#isInformedDeputy(job)) return this.#noteCopied(job)
+    for (const holder of this.#init.holdersOf(job))
+      if (holder !== this.#self) this.#outbox.add(holder, 'subscribed', job, now)
+  }
+
+  #noteCopied(job: JobId): void {
+    if (this.#subscriptions.noteCopied(job)) this.#init.onKnowledgeChanged(job)
+  }
+
+  /** Whether this node is a holder besides the steward, and lacks no listed record. */
+  #isInformedDeputy(job: JobId): boolean {
+    const isDeputy = this.#init.holdersOf(job).indexOf(this.#self) > 0
+    return isDeputy && this.#awaitedHosts(job).length === 0
   }
 
   #setConfirmed(job: JobId, isConfirmed: boolean, now: Millis): void {
@@ -259,10 +283,9 @@ export class ShardExchange {
     const { stewardship } = this.#init.placement.steward
     const records = this.#recordsOf(job)
     const isWanted = this.#subscriptions.isWanted(job)
-    const renewAt = this.#subscriptions.renew(job, now, () => {
-      if (tracked.steward !== this.#self) this.#outbox.add(tracked.steward, 'subscribed', job, now)
-      else this.#setConfirmed(job, this.#isInformedSteward(job, now), now)
-    })
+    const renewAt = this.#subscriptions.renew(job, now, () =>
+      this.#subscribe(job, tracked.steward, now),
+    )
     if (isWanted && renewAt === undefined) this.#init.onKnowledgeChanged(job)
     const hasSubscribers = this.#subscriptions.subscribersOf(job, now).length > 0
     if (hasSubscribers) this.#reviews.setEarliest(job, now + checkIntervalMs)

@@ -19,6 +19,8 @@ const checkSchema = object({
   checksum: integer(0, 0xffffffff),
   /** The sender is the job's steward, and lacks no record. */
   isComplete: boolean(),
+  /** The sender is another holder, and lacks no listed record. It sends no changes. */
+  isCopy: boolean(),
 })
 const checks = list(checkSchema, limits.jobsPerShardMessage)
 

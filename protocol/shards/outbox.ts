@@ -55,6 +55,11 @@ export class Outbox {
     if (queue.inFlight === undefined) this.#due.setEarliest(to, queue.dueAt)
   }
 
+  /** Whether the member has not acknowledged its last batch in time. */
+  isSilent(member: MemberId): boolean {
+    return (this.#queues.get(member)?.retryMs ?? 0) > firstRetryMs
+  }
+
   onAck(from: MemberId, id: number): void {
     const queue = this.#queues.get(from)
     if (queue?.inFlight?.id !== id) return

@@ -40,6 +40,14 @@ export class Subscriptions {
     return this.#wanted.get(job)?.wasConfirmed ?? false
   }
 
+  /** A holder had the same records, but will send no changes. Returns true if that is news. */
+  noteCopied(job: JobId): boolean {
+    const wanted = this.#wanted.get(job)
+    if (wanted === undefined || wanted.wasConfirmed) return false
+    wanted.wasConfirmed = true
+    return true
+  }
+
   /** Returns true if that is a change. */
   setConfirmed(job: JobId, isConfirmed: boolean): boolean {
     const wanted = this.#wanted.get(job)

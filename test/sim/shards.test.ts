@@ -198,6 +198,24 @@ shards('a large job stops in waves', () => {
   assert.equal(counts, [300, 200, 100, 0])
 })
 
+shards('another holder answers readers while the steward does not', () => {
+  const cluster = new Cluster()
+  cluster.submit({ count: 3 })
+  const [steward, holder] = cluster.holders()
+  const outsider = cluster.machines.findLast((machine) => allocationsAt(machine).length === 0)
+  const seen = () =>
+    [outsider, holder].map(
+      (each) => `${each.core.view().knowledgeOf('web')} ${allocationsAt(each).length}`,
+    )
+  cluster.isLost = (from, _to, { type }) => from === steward.id && /shard|forward/.test(type)
+  for (const reader of [outsider, holder]) follow(reader, ['web'])
+  cluster.run(3 * second)
+  assert.equal(seen(), ['stale 3', 'stale 3'])
+  cluster.isLost = () => false
+  cluster.run(15 * second)
+  assert.equal(seen(), ['complete 3', 'complete 3'])
+})
+
 const readers = {
   'a job that needs it': (cluster) => cluster.submit({ id: 'client', needs: ['web'] }),
   preemption: (cluster) => cluster.ask({ type: 'set-preemption', isOn: true }),
