@@ -10,7 +10,7 @@ interface Status {
 
 export function describeShards({ holders, suspendedBy, jobs, shardedJobs }: Status): string {
   if (holders === null) return 'Shards are off: all nodes hold all allocations.'
-  if (suspendedBy === 'older-agent') return 'Shards are suspended until all agents are upgraded.'
+  if (suspendedBy === 'older-agent') return 'Shards are suspended while an older agent runs.'
   if (suspendedBy !== null)
     return 'Shards are suspended by preemption, quota shares or rebalancing.'
   return `Shards are on for ${shardedJobs} of ${counted(jobs, 'job')}, with ${holders} holders each.`

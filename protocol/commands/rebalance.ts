@@ -36,7 +36,7 @@ function begin({ moves, options }: CommandOf<'begin-rebalance'>, facts: Facts): 
   }
   if (holdersIn(facts.record(shardsKey)) !== undefined)
     return {
-      problem: refusal('invalid', 'a rebalance plan needs all allocations: turn shards off'),
+      problem: refusal('invalid', 'a rebalance cannot run with shards: turn them off first'),
     }
   const nodes = presentNodes(facts)
   const tooOld = whyTooOld([...nodes.keys()], (member) => nodes.get(member))

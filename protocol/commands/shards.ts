@@ -17,7 +17,10 @@ function setHolders({ holders }: CommandOf<'set-shard-holders'>, facts: Facts): 
   const unable = holders === null ? [] : unableNodes(facts).slice(0, 5)
   if (unable.length > 0)
     return {
-      problem: refusal('invalid', `some agents do not support shards: ${unable.join(', ')}`),
+      problem: refusal(
+        'invalid',
+        `some agents do not support shards: upgrade or forget ${unable.join(', ')}`,
+      ),
     }
   return {
     writes: [{ key: shardsKey, body: { holders } }],
@@ -29,6 +32,8 @@ function setHolders({ holders }: CommandOf<'set-shard-holders'>, facts: Facts): 
 function unableNodes(facts: Facts): string[] {
   return facts.keys(kinds.node.prefix).flatMap((key) => {
     const node = kinds.node.read(facts.record(key)!.body)
-    return node === undefined || node.holdsShards ? [] : node.name
+    const [member] = kinds.node.idsOf(key)
+    const isForgotten = facts.record(kinds.forgotten.key(member))?.body && !facts.isPresent(member)
+    return node === undefined || node.holdsShards || isForgotten ? [] : node.name
   })
 }

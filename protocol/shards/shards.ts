@@ -177,11 +177,9 @@ export class Shards implements ShardFacts {
     }
     if (this.#parts === undefined) return
     this.revision++
-    if (this.#wasOn !== this.isOn) this.#tellReaders(placement.inventory.jobIds())
     if (change.members.length > 0) this.#ringVersion = undefined
-    if (this.#wasOn !== this.isOn || this.#concernsOwnJob(change))
-      this.#parts.own.onPolicyChanged(now)
-    this.#wasOn = this.isOn
+    if (this.#concernsOwnJob(change)) this.#parts.own.onPolicyChanged(now)
+    this.#followSwitch(now)
     if (change.members.includes(replica.self)) this.#parts.own.onNodeChanged(now)
     if (this.#wasOn && change.recounted.includes(replica.self)) this.#onOwnLoadChanged(now)
   }
@@ -205,6 +203,7 @@ export class Shards implements ShardFacts {
   settle(now: Millis): boolean {
     if (this.#parts === undefined) return false
     const { exchange, own } = this.#parts
+    if (this.#older.size > 0) this.#followSwitch(now)
     const { version } = this.#init.placement.steward.stewardship
     if (version !== this.#ringVersion) {
       this.#ringVersion = version
@@ -217,12 +216,23 @@ export class Shards implements ShardFacts {
   get status(): ShardsView {
     const holders = this.#holders ?? null
     if (holders === null || this.isOn) return { holders, suspendedBy: null }
-    return { holders, suspendedBy: this.#older.size > 0 ? 'older-agent' : 'cluster-feature' }
+    return { holders, suspendedBy: this.#hasOlderAgent() ? 'older-agent' : 'cluster-feature' }
   }
 
   get isOn(): boolean {
-    if (this.#holders === undefined || this.#older.size > 0) return false
+    if (this.#holders === undefined || this.#hasOlderAgent()) return false
     return !readsAllAllocations(this.#init.placement)
+  }
+
+  #hasOlderAgent(): boolean {
+    return this.#older.size > 0 && [...this.#older].some((member) => !this.isLost(member))
+  }
+
+  #followSwitch(now: Millis): void {
+    if (this.#wasOn === this.isOn) return
+    this.#wasOn = this.isOn
+    this.#tellReaders(this.#init.placement.inventory.jobIds())
+    this.use().own.onPolicyChanged(now)
   }
 
   #onNodeChanged(member: MemberId): void {

@@ -182,6 +182,23 @@ shards('an older agent suspends shards until it is upgraded', async () => {
   assert.is((await status()).job.holders.length, 2)
 })
 
+shards('an older agent that is gone blocks nothing once it is forgotten', async () => {
+  const older = names.findLast((name) => name !== reader)
+  cluster.changeNode(older, { holdsShards: false })
+  cluster.powerOff(older)
+  pass(20_000)
+  assert.is(cluster.view().shards().suspendedBy, null)
+  assert.is((await api.ask('PUT', '/v1/shards', { holders: 3 })).status, 422)
+  assert.is((await api.ask('POST', `/v1/nodes/${older}/forget`)).status, 200)
+  pass(120_000)
+  assert.is((await api.ask('PUT', '/v1/shards', { holders: 3 })).status, 200)
+  cluster.start(older)
+  pass(20_000)
+  assert.is(cluster.running(job).length, 2)
+  assert.is(cluster.view(older).job(job).running, 2)
+  assert.equal(cluster.view(older).shardedJobs({ job }), [])
+})
+
 shards('the setting needs a number of holders or null', async () => {
   for (const body of [{}, { holders: 1 }, { holders: 10 }, { holders: '3' }, []])
     assert.is((await api.ask('PUT', '/v1/shards', body)).status, 422, JSON.stringify(body))

@@ -81,9 +81,10 @@ export class ShardedWorld {
     assert.equal(this.cluster.view().allocations({ job }), [])
   }
 
-  /** Both stay alive for each other, because the other nodes still reach them. */
-  cutFromSteward(job: string): void {
-    this.cluster.agents.network.cut(this.backend.self, this.cluster.view().stewardOf(job)!)
+  /** They stay alive for each other, because the other nodes still reach them. */
+  cutFromHolders(job: string): void {
+    for (const holder of this.cluster.view().holdersOf(job)!)
+      this.cluster.agents.network.cut(this.backend.self, holder)
   }
 
   #agent(): Agent {

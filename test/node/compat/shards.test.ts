@@ -72,7 +72,7 @@ function readsOf(job: string): [string, (json: Fields) => number][] {
   ]
 }
 
-test('a first read shows all instances, or gets 503 without the steward', () =>
+test('a first read shows all instances, or gets 503 without the holders', () =>
   ShardedWorld.run(async (world) => {
     await world.create(service('web', labels))
     await world.create(budget)
@@ -83,7 +83,7 @@ test('a first read shows all instances, or gets 503 without the steward', () =>
     }
     const pod = `${core}/pods/${(await world.pods())[0]!.metadata.name}`
     world.forget(job)
-    world.cutFromSteward(job)
+    world.cutFromHolders(job)
     const others = [pod, `${pod}/log`, `${core}/pods?watch=1`, '/v2/events']
     for (const path of [...readsOf(job).map(([path]) => path), ...others])
       assert.is((await world.ask('GET', path)).status, 503, path)
@@ -148,7 +148,7 @@ test('a watch that cannot get a job ends with 410, and so does one that resumes'
     const watches = [await watch(world, `${core}/pods`), await watch(world, `${core}/pods/${name}`)]
     await until(world, () => watches.flat().length === 3)
     world.forget(job)
-    world.cutFromSteward(job)
+    world.cutFromHolders(job)
     await until(world, () => watches.every((all) => all.at(-1)!.type === 'ERROR'), 1000)
     const later = watches.flat().filter(({ type }) => type !== 'ADDED')
     assert.equal(
@@ -239,7 +239,7 @@ test('a Mesos subscriber gets all tasks, and its stream ends when they are unkno
       fetch(`${world.url}/mesos/api/v1`, { method: 'POST', headers, body: '{"type":"SUBSCRIBE"}' })
     const stream = await subscribe()
     world.forget(job)
-    world.cutFromSteward(job)
+    world.cutFromHolders(job)
     const events = await stream.text()
     assert.is(new Set(events.match(/web\d+\.\d\.[0-9a-f]{8}/g)).size, 2)
     assert.not.match(events, 'TASK_UPDATED')
