@@ -4,6 +4,7 @@ import { pino } from 'pino'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { systemTimers } from '../../node/base/controller/timers.ts'
+import { Interests } from '../../node/cluster/interests.ts'
 import { pack, unpack } from '../../node/compat/shared/documents.ts'
 import { TableReader } from '../../node/features/discovery/table-reader.ts'
 import { StoredCertificates } from '../../node/features/ingress/certificates/stored.ts'
@@ -127,7 +128,9 @@ lies('a node with a null byte in its name is a failure of the hook of pools', as
     world.advance(100)
     return { ok: true }
   }
-  const backend = { self: 'a', view: () => world.view, ready: () => true, request }
+  const view = () => world.view
+  const interests = new Interests({ view, tell: (event) => world.tell('a', event) })
+  const backend = { self: 'a', view, interests, ready: () => true, request }
   const scaler = new NodeScaler(config, {
     backend,
     logger: pino({ enabled: false }),

@@ -191,11 +191,11 @@ shards('a large job stops in waves', () => {
       .filter(({ state }) => state === 'running').length
   const counts = [running()]
   cluster.up()[0].request({ type: 'delete-job', job: 'web', ifMatch: null, copies: null }, () => {})
-  for (const ms of [80, 100, 100]) {
+  for (const ms of [80, 100, 150]) {
     cluster.run(ms * 1000)
     counts.push(running())
   }
-  assert.equal(counts, [300, 200, 100, 0])
+  assert.equal(counts, [300, 50, 50, 0])
 })
 
 shards('another holder answers readers while the steward does not', () => {

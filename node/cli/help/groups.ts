@@ -129,12 +129,12 @@ export const commandGroups: readonly CommandGroup[] = [
       label: 'label node1 disk=ssd old-label-',
       watchers: 'watchers node1',
       pools: 'pools',
+      mesh: 'mesh on --wait',
     },
   },
   {
     title: 'Cluster',
     examples: {
-      mesh: 'mesh on --wait',
       rebalance: 'rebalance --plan',
       quotas: 'quotas set shop --limit cpu=8000',
       preemption: 'preemption on',

@@ -8,8 +8,8 @@ import type { AllocationBody } from '../../records/allocation.ts'
 import type { Reason } from '../../records/reasons.ts'
 
 /** Each stop has two records of 0.2 ms, so the waves take 40 % of a core. */
-const waveSlots = 100
-const waveMs = 100
+const waveSlots = 250
+const waveMs = 250
 
 export class StopWaves {
   readonly #since = new SparseMap<AllocationId, Millis>()
