@@ -28,6 +28,7 @@ const simulatorVerbs: readonly Verb[] = [
       { flag: '--seed', description: 'the random seed' },
       { flag: '--seeds', description: 'the number of seeds' },
       { flag: '--workers', description: 'seeds to run in parallel' },
+      { flag: '--shard-holders', description: 'nodes that hold the allocations of a job' },
       { flag: '--trace', description: 'machines and tasks of a recorded cluster' },
       { flag: '--speed', description: 'the speed-up of the trace' },
       { flag: '--from', description: 'a snapshot' },
