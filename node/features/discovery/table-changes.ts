@@ -45,7 +45,11 @@ function partsOf({
 }: NameTable): Parts {
   const parts: TableParts = {
     ...{ services: byName(services), slots: byName(slots) },
-    ...{ resolvers, nodes, jobs, aliases, demands },
+    resolvers,
+    nodes,
+    jobs,
+    aliases,
+    demands,
   }
   return parts as unknown as Parts
 }
