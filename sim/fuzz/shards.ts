@@ -13,6 +13,8 @@ const largeJob = {
   cpu: 10,
   memory: 16,
   ports: '0%',
+  // Turning the mesh on replaces all instances. One at a time would take 13 minutes.
+  fields: { update: { parallel: 16 } },
 }
 
 export function hasShards(seed: number): boolean {
