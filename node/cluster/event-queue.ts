@@ -7,13 +7,15 @@
  * cluster nor a busy client starves the other.
  *
  * The messages that a client's write waits for have the fourth lane. Behind a burst of placements they would time out,
- * and the write would go without its lock or its second copy. They keep their order with the first lane, and get every
- * second turn against the other two.
+ * and the write would go without its lock or its second copy. Answers to placements share that lane, because their
+ * timeout starts an instance twice. It keeps its order with the first lane, and gets every second turn against the
+ * other two.
  *
  * When the queue is full, messages are dropped first, because the protocol repairs their loss. Then requests are
  * refused. What waits of each sender is limited by its weight, too, so that one cannot take the memory or the places.
  */
 import type { Millis } from '../../protocol/base/id.ts'
+import { isAwaitedAnswer } from '../../protocol/contract/answers.ts'
 import { coordinationMessages } from '../../protocol/contract/coordination.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import { Fifo } from '../base/fifo.ts'
@@ -51,7 +53,7 @@ function laneOf(event: Event): Lane {
   if (event.type === 'request-received') return 'request'
   if (event.type === 'broadcast-received' || event.type === 'message-refused') return 'remote'
   if (event.type !== 'message-received') return 'urgent'
-  if (writeMessages.has(event.message.type)) return 'write'
+  if (writeMessages.has(event.message.type) || isAwaitedAnswer(event.message)) return 'write'
   return urgentMessages.has(event.message.type) ? 'urgent' : 'remote'
 }
 
