@@ -158,7 +158,6 @@ export function allocationRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/allocations',
-      reads: 'filtered',
       need: { role: 'read', subject: 'own' },
       summary: 'List allocations, including recently ended ones',
       query: {

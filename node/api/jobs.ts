@@ -219,8 +219,6 @@ export function jobRoutes(backend: Backend): Route[] {
         const view = viewFor(backend, request)
         const nameOf = nodeNames(view)
         const present = query.brief ? shownJob : toJob
-        if (query.node !== undefined)
-          await backend.interests.require({ member: findNode(view, query.node).id })
         return await withDetails(
           backend,
           () => lazyPage(selectJobs(view, query), query, (job) => present(job, nameOf)),

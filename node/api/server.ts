@@ -49,6 +49,7 @@ import { callerOf } from './auth/caller.ts'
 import { type Access, Gate, type GateOptions } from './auth/gate.ts'
 import type { Backend } from './backend.ts'
 import { batchRoutes } from './batches.ts'
+import { whenLoaded } from './checked-view.ts'
 import type { EventFeed } from './cluster/event-feed.ts'
 import { countFailures, type Failures } from './cluster/failure-counts.ts'
 import { type ClusterSources, clusterRoutes, otherAgentsOf } from './cluster.ts'
@@ -65,7 +66,7 @@ import { warnOfMinority } from './minority.ts'
 import { nodeChangeRoutes, nodeRoutes } from './nodes.ts'
 import { pastJobRoutes } from './past-jobs.ts'
 import { planRoutes } from './plan.ts'
-import { loadScopes, loadTokenHolders } from './read-scopes.ts'
+import { loadScopes } from './read-scopes.ts'
 import { awaitReadTokens } from './read-token.ts'
 import { secretRoutes } from './secrets.ts'
 import { serviceRoutes } from './services.ts'
@@ -208,11 +209,9 @@ function admitRequests(
   gate: Gate,
   peers: ReadonlySet<Duplex>,
 ): void {
-  loadTokenHolders(router, backend)
-  router.addHook('onRequest', (request, reply, done) => {
+  router.addHook('onRequest', async (request, reply) => {
     if (peers.has(request.raw.socket as Duplex)) gate.admitAgent(request)
-    else gate.admit(request, reply)
-    done()
+    else await whenLoaded(() => gate.admit(request, reply))
   })
   router.addHook('preHandler', (request, reply) =>
     loadScopes(backend, request, reply, () => gate.admitSubject(request)),
@@ -427,7 +426,8 @@ function register(app: FastifyInstance, of: Route): void {
       if (Object.values(params).includes('')) return reply.callNotFound()
       const query = readQuery(request.query as { [name: string]: unknown }, parameters)
       refuseUnknownPreconditions(of, request.headers)
-      return of.handle({ params, query, body: request.body, request, reply })
+      const handle = (): unknown => of.handle({ params, query, body: request.body, request, reply })
+      return of.method === 'GET' && !endless ? whenLoaded(handle) : handle()
     },
   })
 }

@@ -125,7 +125,8 @@ export function serviceRoutes(backend: Backend): Route[] {
           itemsOf: (name) => [name],
           keyOf: (name) => [name],
         }
-        await requireEndpoints(backend, (await lazyPage(names, query, (name) => name)).items)
+        const { items } = await lazyPage(names, query, (name) => name)
+        await requireEndpoints(backend, items, callerOf(request).folders)
         return lazyPage(services, query, (each) => present(each, originOf(backend, each.name)))
       },
     }),
@@ -142,7 +143,7 @@ export function serviceRoutes(backend: Backend): Route[] {
         const view = viewFor(backend, request)
         const nameOf = nodeNames(backend.view())
         const names = view.serviceNames()
-        await requireEndpoints(backend, names)
+        await requireEndpoints(backend, names, callerOf(request).folders)
         return await flatMapInSlices(names, (name) => targetsOf(serviceAsList(view, name), nameOf))
       },
     }),

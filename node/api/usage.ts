@@ -102,7 +102,6 @@ export function usageRoutes(backend: Backend): Route[] {
     route({
       method: 'GET',
       path: '/v1/usage',
-      reads: 'filtered',
       need: { role: 'read', subject: 'own' },
       summary: 'Get the current usage of all running allocations, in millicores and MiB',
       query: {

@@ -76,10 +76,10 @@ export type RouteOf<P extends ParametersOf> = Permission & {
   /** The answer may take for ever, so there is no HEAD request, and an agent that ends does not wait for it. */
   readonly endless?: boolean
   /**
-   * The allocations of other nodes that it reads: those of the job in its path or body, those that `?job`, `?node` or
-   * `?folder` select, or all. With shards they are loaded first, or the answer is 503.
+   * The allocations to load first, with shards: those of the job in its path or body, or all. A GET route that ends
+   * and reads through `viewFor` does not need it.
    */
-  readonly reads?: 'job' | 'filtered' | 'all'
+  readonly reads?: 'job' | 'all'
   /** Returns the body. The status is 200 unless the handler has set another one. */
   handle(call: Call<P>): unknown
 }

@@ -29,6 +29,8 @@ export interface ShardViews {
   owesList(host: MemberId): boolean
   /** Whether the node owes a list, or lists an allocation that has not ended. It may be lost. */
   mayRunSharded(host: MemberId): boolean
+  /** While its job is unknown: the host whose list has the allocation as not ended. */
+  listedAllocation(id: AllocationId): { readonly member: MemberId; readonly job: JobId } | undefined
   /** The nodes that have all allocations of the job, its steward first. Undefined if every node has them. */
   holdersOf(job: JobId): readonly MemberId[] | undefined
   /** Whether shards keep allocations of the job from this view. The event `jobs-wanted` makes it complete. */

@@ -1,6 +1,7 @@
 /** Tunnels come first: instances get mesh addresses only when the nodes that may call them can reach those. */
 import type { MemberId } from '../base/id.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
+import { listsUnended } from '../records/kept.ts'
 import { kinds } from '../records/kinds.ts'
 import { lacksFor } from '../records/mesh.ts'
 import type { Replica } from '../replication/replica.ts'
@@ -20,8 +21,5 @@ export function isAwaited(member: MemberId, inventory: Inventory, replica: Repli
   if (lacksFor(node.mesh, setting.tunnel).length === 0 && !node.lacksBlock) return true
   const { meshed, plain } = useOn(inventory.allocationsOn(member))
   const list = kinds.kept.read(replica.value(kinds.kept.key(member)) ?? null)
-  return (
-    !setting.isForced &&
-    (meshed + plain > 0 || (list?.sharded?.flags.some((flags) => flags !== 0) ?? false))
-  )
+  return !setting.isForced && (meshed + plain > 0 || listsUnended(list))
 }

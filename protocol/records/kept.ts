@@ -102,6 +102,11 @@ export function isKept(body: KeptBody, key: string, shard?: number): boolean {
   return shard !== undefined && entriesOf(body, shard).some((entry) => entry.key === hash)
 }
 
+/** Whether it has a sharded allocation that has not ended. */
+export function listsUnended(body: KeptBody | undefined): boolean {
+  return body?.sharded?.flags.some((flags) => flags !== 0) ?? false
+}
+
 export function entriesOf({ sharded }: KeptBody, shard: number): ShardedEntry[] {
   if (sharded === undefined) return []
   const { shards, keys, stamps, slots, flags } = sharded

@@ -1,5 +1,5 @@
 /** What a node can tell of sharded allocations. Without the records it counts by the hosts' lists. */
-import type { JobId, MemberId, Millis } from '../base/id.ts'
+import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
 import type { Scope, ShardViews } from '../contract/shards.ts'
 import type { JobView, NodeView } from '../contract/view.ts'
 import type { Job } from '../placement/job/job.ts'
@@ -10,7 +10,8 @@ import { keyOfJob } from '../placement/state/placement-ring.ts'
 import { isEnded } from '../records/allocation.ts'
 import { flagsOf, type InstanceFlag, instanceFlags } from '../records/instance-flags.ts'
 import { add } from '../records/job/resources.ts'
-import { hashOfKey } from '../records/kept.ts'
+import { hashOfKey, listsUnended } from '../records/kept.ts'
+import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 import type { Shards } from '../shards/shards.ts'
 import { stoppedJobIds } from './stopped-jobs.ts'
@@ -28,16 +29,28 @@ export function viewShards(sources: Sources): ShardViews {
     shards: () => shards.status,
     mayHaveShards: () => shards.isInUse,
     owesList: (host) => shards.owesList(host),
-    mayRunSharded: (host) => {
-      if (!shards.isInUse) return false
-      const { flags = [] } = shards.use().lists.of(host).sharded ?? {}
-      return shards.owesList(host) || flags.some((each) => each !== 0)
+    mayRunSharded: (host) =>
+      shards.isInUse && (shards.owesList(host) || listsUnended(shards.use().lists.of(host))),
+    listedAllocation(id) {
+      const job = jobOfAllocation(id)
+      if (shards.knowledgeOf(job, now()) !== 'unknown') return undefined
+      const { lists } = shards.use()
+      const member = lists.hostsOf(job).find((host) => {
+        const hash = hashOfKey(kinds.allocation.key(host, id))
+        return lists.entries(job, host).some(({ key, flags }) => key === hash && flags !== 0)
+      })
+      return member === undefined ? undefined : { member, job }
     },
     holdersOf: (job) => (shards.hasShard(job) ? shards.holdersOf(job) : undefined),
     knowledgeOf: (job) => shards.knowledgeOf(job, now()),
     shardedJobs: (scope) =>
       shards.isInUse ? jobsIn(scope, sources).filter((job) => shards.hasShard(job)) : [],
   }
+}
+
+/** See `allocationIdOf`. Runs are never sharded. */
+function jobOfAllocation(id: AllocationId): JobId {
+  return id.split('.').slice(0, -2).join('.').replaceAll('_', '/')
 }
 
 function jobsIn(scope: Scope, sources: Sources): JobId[] {
@@ -50,8 +63,7 @@ function jobsIn(scope: Scope, sources: Sources): JobId[] {
   }
   if ('allocation' in scope) {
     if (inventory.allocation(scope.allocation)?.member === replica.self) return []
-    // See `allocationIdOf`. Runs are never sharded.
-    return [scope.allocation.split('.').slice(0, -2).join('.').replaceAll('_', '/')]
+    return [jobOfAllocation(scope.allocation)]
   }
   if (scope.member === replica.self) return []
   const listed = new Set(shards.use().lists.of(scope.member).sharded?.shards)

@@ -44,6 +44,7 @@ import { requireDeployable } from './job-reach.ts'
 import { OpenRequests } from './open-requests.ts'
 import { Buckets, Guesses } from './rates.ts'
 import { type Asked, attemptedBy, jobOf, jobsOf, namesOf, requireSubject } from './subjects.ts'
+import { taskNamedBy } from './task-token.ts'
 
 /** What a route says of who may use it. */
 export interface Access {
@@ -120,7 +121,7 @@ export class Gate {
     setCaller(request, { ...grant, kind: 'agent' })
   }
 
-  /** Decides by the head of a request, before its body is read. Throws a problem. */
+  /** Decides by the head of a request, before its body is read. Throws a problem. After `NotLoaded` it can run again. */
   admit(request: FastifyRequest, reply: FastifyReply): void {
     const access = request.routeOptions.config as Access
     const foreign = siteRefusal(request.raw, this.host)
@@ -191,6 +192,11 @@ export class Gate {
     if (token !== undefined && isMeantAsAccessToken(token))
       throw unauthorized(
         'this cluster has no such token; an admin can create one with `starling token`',
+      )
+    if (token !== undefined && mayBeOfNewTask(token, this.#sources))
+      throw new RequestProblem(
+        'not-ready',
+        'this node does not know the task of this token: try again, or ask the node of the task',
       )
     if (token !== undefined && isMeantToLimit(token))
       throw unauthorized(
@@ -279,6 +285,14 @@ function namesNotedFor({ raw, params, headers }: FastifyRequest): string[] {
     ...(user === undefined ? [] : [`as ${user}`]),
     ...(subjects.get(raw) ?? [name ?? []].flat()),
   ]
+}
+
+/** With shards, a host lists a task some time after its start. The answer must not tell which jobs exist. */
+function mayBeOfNewTask(token: string, sources: Sources): boolean {
+  const id = taskNamedBy(token)?.allocation
+  if (id === undefined) return false
+  const view = sources.view()
+  return view.shards().holders !== null && !view.allocation(id) && !view.listedAllocation(id)
 }
 
 function admitTask(request: FastifyRequest, reply: FastifyReply, { forTasks }: Access): void {

@@ -14,6 +14,7 @@ import {
 import type { Interests } from '../../cluster/interests.ts'
 import { isSameToken } from '../../http/auth.ts'
 import { RequestProblem } from '../../http/problem.ts'
+import { requireLoaded } from '../checked-view.ts'
 import { digestOf, findAccessToken, idIn, isMeantAsAccessToken } from './access-tokens.ts'
 import { type Caller, everything, grantOf } from './caller.ts'
 import { taskNamedBy } from './task-token.ts'
@@ -31,7 +32,7 @@ export interface TokenSources {
   /** Without it, a pod's token fails as soon as its node is down. */
   readonly tokenGrace?: Pick<TokenGrace, 'covers'> | undefined
   /** Without it, the view has all allocations. */
-  readonly interests?: Pick<Interests, 'knows'>
+  readonly interests?: Interests
   view(): Pick<ClusterView, 'record' | 'time' | 'allocation'>
 }
 
@@ -99,9 +100,14 @@ function accountOf(
   if (claims === undefined) return undefined
   const user = userOfAccount(claims)
   const view = startedView(sources)
+  const refuseIfEnded = (pod: PodState): void => {
+    const ending = endingOf(claims, pod, sources)
+    if (ending !== undefined) throw unauthorized(`this token of ${user} ${ending}`)
+  }
+  refuseIfEnded('running')
+  requireAllocation(claims.allocation, sources)
   const pod = podStateOf(claims, view, sources)
-  const ending = endingOf(claims, pod, sources)
-  if (ending !== undefined) throw unauthorized(`this token of ${user} ${ending}`)
+  refuseIfEnded(pod)
   // The pod may still run, and its node may return. Clients retry after a 503, but many give up after a 401.
   if (pod === 'lost')
     throw new RequestProblem(
@@ -111,6 +117,12 @@ function accountOf(
   const grant = { name: user.slice(0, 128), role: 'none', hostAccess: false, user } as const
   const id = claims.parent ?? claims.allocation ?? user
   return { ...grant, kind: 'account', id, folders: claims.folders ?? null, claims }
+}
+
+/** Only the record tells whether a task still runs. This subscribes, so all other checks of a token come first. */
+function requireAllocation(allocation: string | undefined, { interests }: TokenSources): void {
+  if (interests !== undefined && allocation !== undefined)
+    requireLoaded(interests, [{ allocation }])
 }
 
 /** It is undefined if the pod is forgotten. A token without a pod counts as that of a running one. */
@@ -163,6 +175,7 @@ function taskOf(token: string, sources: TokenSources): Caller | undefined {
   if (job === undefined) return undefined
   const folders = folderOf(job) === '' ? null : [folderOf(job)]
   const id = taskNamedBy(token)!.allocation
+  requireAllocation(id, sources)
   return { kind: 'task', id, name: `task of ${job}`, role: 'read', folders, hostAccess: false }
 }
 

@@ -3,7 +3,7 @@
  * with it. With the token it may read nodes, and the services and jobs of its folder, but no environment. It may change
  * nothing.
  */
-import type { JobId, MemberId } from '../../../protocol/base/id.ts'
+import type { AllocationId, JobId, MemberId } from '../../../protocol/base/id.ts'
 import type { Seal } from '../../../protocol/base/seal.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { isEnded } from '../../../protocol/records/allocation.ts'
@@ -21,7 +21,7 @@ export interface TaskAccessInit {
   /** Returns the keys of the cluster whose tokens count. */
   readonly keys: () => readonly Uint8Array[]
   readonly isRevoked: (member: MemberId) => boolean
-  readonly view: () => Pick<ClusterView, 'allocation'>
+  readonly view: () => Pick<ClusterView, 'allocation' | 'listedAllocation'>
   /** The URL at which other machines, or programs of this one, reach the API. */
   readonly api: () => string
   /** The address of the API among those of services. Undefined if this machine does not serve them. */
@@ -62,14 +62,22 @@ export class TaskAccess {
   /** Returns the job of the task that has this token, or undefined if there is none or it has ended. */
   jobOfTask(token: string): JobId | undefined {
     const task = taskNamedBy(token)
-    const found = task && this.#init.view().allocation(task.allocation)
+    const found = task && this.#findRunning(task.allocation)
     if (found === undefined) return undefined
-    if (found.state === 'lost' ? !this.grace?.covers(found) : isEnded(found.state)) return undefined
     const { seal, keys, isRevoked } = this.#init
     const isRight =
       isSignedTaskToken(seal, token, found.member) ||
       keys().some((key) => isSameToken(token, derivedTaskToken(key, task!)))
-    return isRight && !isRevoked(found.member) ? found.body.job : undefined
+    return isRight && !isRevoked(found.member) ? found.job : undefined
+  }
+
+  /** With shards, the hosts' lists name the signer. So a token is checked without a subscription. */
+  #findRunning(id: AllocationId): { member: MemberId; job: JobId } | undefined {
+    const view = this.#init.view()
+    const found = view.allocation(id)
+    if (found === undefined) return view.listedAllocation(id)
+    const runs = found.state === 'lost' ? this.grace?.covers(found) : !isEnded(found.state)
+    return runs ? { member: found.member, job: found.body.job } : undefined
   }
 
   /** A container with a network of its own cannot reach the loopback of its machine. */

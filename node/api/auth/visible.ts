@@ -4,11 +4,16 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
+import { checkedViewOf, type ViewSource } from '../checked-view.ts'
 import { callerOf, covers, type Received } from './caller.ts'
 
-/** Returns the cluster as the sender of the request may see it. Everybody sees all nodes. */
-export function viewFor(backend: { view(): ClusterView }, request: Received): ClusterView {
-  const [view, caller] = [backend.view(), callerOf(request)]
+/**
+ * Returns the cluster as the sender of the request may see it. Everybody sees all nodes. With shards, a read of
+ * allocations may throw `NotLoaded`. The server then loads them, and runs a GET route again.
+ */
+export function viewFor(backend: ViewSource, request: Received): ClusterView {
+  const caller = callerOf(request)
+  const view = checkedViewOf(backend, caller.folders)
   const { folders } = caller
   if (folders === null) return view
   // The quota of a folder further out holds for the caller's jobs, too.

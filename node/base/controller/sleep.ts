@@ -16,3 +16,15 @@ export function sleep(timers: Timers, delayMs: number, signal?: AbortSignal): Pr
     signal?.addEventListener('abort', abort, { once: true })
   })
 }
+
+/** Polls for at most `limitMs`. The pauses double up to `pauseMaxMs`. */
+export async function sleepWhile(
+  timers: Timers,
+  limitMs: number,
+  waits: () => boolean,
+  pauseMaxMs = 10,
+): Promise<void> {
+  const until = timers.now() + limitMs
+  for (let ms = 5; waits() && timers.now() < until; ms = Math.min(2 * ms, pauseMaxMs))
+    await sleep(timers, ms)
+}

@@ -1,10 +1,10 @@
 /** Finds who answers a request. DC/OS has each service under a path of its own, and some are at the root as well. */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { checkedView, whenLoaded } from '../../api/checked-view.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import { isRead } from '../../http/auth.ts'
 import type { Agent } from '../shared/agent.ts'
-import { checkedView, whenLoaded } from '../shared/checked-view.ts'
 import { isForwardedWrite, takeForwardedWrite } from '../shared/forwarded-write.ts'
 import { requireReady } from '../shared/mount.ts'
 import { retryOvertaken } from '../shared/overtaken.ts'

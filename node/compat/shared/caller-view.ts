@@ -22,6 +22,8 @@ export class CallerView {
   }
 
   allocation(id: string): AllocationView | undefined {
+    // The read would subscribe to the job.
+    if (this.view.shardedJobs({ allocation: id }).some((job) => !this.sees(job))) return undefined
     const found = this.view.allocation(id)
     return found && this.sees(found.body.job) ? found : undefined
   }

@@ -115,7 +115,6 @@ function listRoute(backend: Backend, artifacts: Artifacts, engine?: ContainerEng
       if (wasForwarded(request)) return { items: own, pulls: ownPulls, missing: [] }
       const path = '/v1/artifacts'
       const question = { path, schema: holdingsAnswer, instead: 'name a job' }
-      if (job !== undefined && view.specs(job)) await backend.interests.require({ job })
       const others = membersFor(view, job).filter((member) => member !== backend.self)
       const { answers, missing } = await askNodes(backend, others, question, signalOf(reply))
       const items = merge([...own, ...answers.flatMap((each) => each.items)], backend.view())

@@ -37,7 +37,7 @@ import {
   restorationOf,
 } from './restoration.ts'
 
-type Source = Pick<Backend, 'view' | 'request' | 'sealer'>
+type Source = Pick<Backend, 'view' | 'interests' | 'request' | 'sealer'>
 
 /** A list has at most this many conflicts, the newest first. */
 const listedMax = 1024

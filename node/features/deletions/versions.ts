@@ -10,6 +10,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { hasLeft, isGoneForGood, isMissing } from '../../../protocol/placement/state/forgotten.ts'
 import { conditionOf } from '../../../protocol/records/condition.ts'
 import { kindOf, kinds } from '../../../protocol/records/kinds.ts'
+import { changeMarkOf } from '../../api/checked-view.ts'
 import { anyText } from '../../api/shapes.ts'
 import { forEachInSlices } from '../../base/slices.ts'
 import { conditions as cloudConditions } from '../cloud/conditions.ts'
@@ -93,7 +94,7 @@ const scans = new WeakMap<ClusterView, { readonly state: string; readonly scan: 
 
 /** All proofs share a scan until a record changes. It is held weakly, so that an idle agent does not keep it. */
 function scanOf(view: ClusterView): Scan {
-  const state = `${view.revision()} ${view.digest()}`
+  const state = changeMarkOf(view)
   const last = scans.get(view)
   const scan =
     (last?.state === state && last.scan.deref()) ||

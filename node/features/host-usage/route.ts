@@ -1,4 +1,6 @@
 /** Collects the usage of hosts from their agents. */
+
+import { callerOf, covers } from '../../api/auth/caller.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
 import { deploymentMarks } from '../../api/deployment-marks.ts'
@@ -43,8 +45,13 @@ export function hostUsageRoute(
         .flatMap((each) => each.items)
         .map((host) => {
           if (since === undefined) return host
-          const jobs = view.allocations({ member: host.nodeId }).map(({ body }) => body.job)
-          jobs.push(...view.shardedJobs({ member: host.nodeId }).filter((id) => view.specs(id)))
+          const scope = { member: host.nodeId }
+          const held = backend
+            .view()
+            .allocations(scope)
+            .map(({ body }) => body.job)
+          const sharded = view.shardedJobs(scope).filter((id) => view.specs(id))
+          const jobs = [...held.filter((id) => covers(callerOf(request), id)), ...sharded]
           return { ...host, deployments: deploymentMarks(view, jobs, since) }
         })
       return { items: items.sort((a, b) => (a.node < b.node ? -1 : 1)), missing }

@@ -16,6 +16,7 @@ import { isEnded } from '../../../protocol/records/allocation.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import type { MeshBody } from '../../../protocol/records/mesh.ts'
 import { blockAround, nodeAddressIn, parseRange } from '../../../protocol/records/mesh-range.ts'
+import { scopesOfJobs } from '../../api/checked-view.ts'
 import type { Context } from '../../api/feature.ts'
 import { succeeds } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
@@ -245,7 +246,7 @@ export class TaskNetworks {
     if (hasChanged || isNew) this.#isApplied = false
     if (isDue) this.#tidyAt = performance.now() + tidyMs
     if (hasChanged || isDue) {
-      this.#selected = (await this.#workloads.selected()).map((job) => ({ job }))
+      this.#selected = scopesOfJobs(await this.#workloads.selected())
       this.#init.backend.interests.knows(...this.#selected)
     }
     if (setup === undefined) {

@@ -6,6 +6,7 @@ import { type PoolsPlan, planPools, scopesOfPlan } from '../../../protocol/place
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
 import type { Backend } from '../../api/backend.ts'
+import { changeMarkOf } from '../../api/checked-view.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -134,8 +135,7 @@ export class NodeScaler {
   #plan(): PoolsPlan {
     const view = this.#init.backend.view()
     const state = JSON.stringify([
-      view.digest(),
-      view.revision(),
+      changeMarkOf(view),
       view.counts().members,
       Math.floor(view.time() / 60_000),
     ])

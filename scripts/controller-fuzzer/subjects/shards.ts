@@ -1,10 +1,10 @@
 /** An admin switches between two holders and all, also during faults. Clients list the pods of sharded jobs. */
 
+import { isNotReady, whenLoaded } from '../../../node/api/checked-view.ts'
 import { Controller } from '../../../node/base/controller/controller.ts'
 import { podsAt } from '../../../node/compat/kubernetes/kinds/pods.ts'
 import { stemOfJob } from '../../../node/compat/kubernetes/store/stems.ts'
 import { Store } from '../../../node/compat/kubernetes/store/store.ts'
-import { isNotReady, whenLoaded } from '../../../node/compat/shared/checked-view.ts'
 import { type AllocationId, type JobId, millisOf } from '../../../protocol/base/id.ts'
 import type { AllocationBody } from '../../../protocol/records/allocation.ts'
 import type { Node } from '../world/node.ts'

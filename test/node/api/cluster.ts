@@ -4,6 +4,7 @@
  */
 import type { Duplex } from 'node:stream'
 import { Notifications } from '../../../node/agent/notifications.ts'
+import { newAccessToken } from '../../../node/api/auth/access-tokens.ts'
 import type { TaskRef } from '../../../node/tasks/runtime/runtime.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { Effect } from '../../../protocol/contract/effect.ts'
@@ -93,6 +94,23 @@ export class TestCluster {
 
   submit(spec: object): void {
     this.apply({ type: 'submit-job', spec, mode: 'upsert', ifMatch: null, copies: null })
+  }
+
+  /** Returns a new token that may read this folder. */
+  readerOf(folder: string): string {
+    const { id, token, digest } = newAccessToken()
+    const grant = { name: folder, role: 'read', folders: [folder], hostAccess: false } as const
+    const ttlMs = 86_400_000
+    this.apply({
+      type: 'create-access-token',
+      id,
+      digest,
+      grant,
+      parent: null,
+      ttlMs,
+      copies: null,
+    })
+    return token
   }
 
   cordon(...names: string[]): void {

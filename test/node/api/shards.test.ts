@@ -2,8 +2,13 @@
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { TaskAccess } from '../../../node/api/auth/task-access.ts'
+import { derivedTaskToken, taskToken } from '../../../node/api/auth/task-token.ts'
+import { ControllerSet } from '../../../node/base/controller/controller-set.ts'
 import { AccountTokens } from '../../../node/cluster/identity/account-token.ts'
+import { newClusterKey } from '../../../node/cluster/identity/cluster-key.ts'
 import { createSeal } from '../../../node/cluster/identity/identity.ts'
+import { Interests } from '../../../node/cluster/interests.ts'
 import { adviceRoutes } from '../../../node/features/advice/routes.ts'
 import { shardRoutes } from '../../../node/features/shards/routes.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
@@ -113,6 +118,7 @@ shards('allocations that nobody can send give 503, and no empty list', async () 
   for (const member of gone) cluster.agents.powerOff(member)
   const { status, json } = await api.ask('GET', `/v1/allocations?job=${job}`)
   assert.equal([status, json.code], [503, 'not-ready'])
+  assert.match(json.detail, /shop\/web \(held by n\d, n\d\)/)
 })
 
 shards('a drain counts an instance that its host has not listed yet', async () => {
@@ -159,6 +165,8 @@ shards('the token of a pod works on a node that does not hold the pod', async ()
     return (await api.ask('GET', '/v1/jobs', undefined, { authorization: `Bearer ${token}` }))
       .status
   }
+  const expired = { namespace: 'shop', name: 'robot', allocation: instance.body.id, expiresAt: 1 }
+  await assertNoSubscription('/v1/jobs', accounts.sign(expired), 401)
   // The account has no role.
   assert.is(await statusWith(instance.body.id), 403)
   assert.is(await statusWith('shop_web.0.00000000'), 401)
@@ -202,6 +210,74 @@ shards('an older agent that is gone blocks nothing once it is forgotten', async 
 shards('the setting needs a number of holders or null', async () => {
   for (const body of [{}, { holders: 1 }, { holders: 10 }, { holders: '3' }, []])
     assert.is((await api.ask('PUT', '/v1/shards', body)).status, 422, JSON.stringify(body))
+})
+
+function bearer(token: string): { authorization: string } {
+  return { authorization: `Bearer ${token}` }
+}
+
+async function assertNoSubscription(path: string, token: string, status: number): Promise<void> {
+  const answer = await fetch(api.url + path, { headers: bearer(token) })
+  pass(2000)
+  await answer.body.cancel()
+  assert.equal([answer.status, knowledge()], [status, 'unknown'], path)
+}
+
+shards('only a task token with the right proof subscribes the node', async () => {
+  const [key, clusterKey] = [await keyOf(1), newClusterKey()]
+  const seal = createSeal(peerIdFromPrivateKey(key).toString(), key)
+  const view = () => cluster.view(reader)
+  const access = new TaskAccess({ seal, view, keys: () => [clusterKey], isRevoked: () => false })
+  api.backend.jobOfTask = (token) => access.jobOfTask(token)
+  const task = { allocation: instance.body.id, task: 'main' }
+  await assertNoSubscription('/v1/nodes', taskToken(seal, task), 401)
+  await assertNoSubscription('/healthz', taskToken(seal, task), 200)
+  for (const allocation of ['shop_web.0.00000000', 'shop/web.0.0', 'none.0.00000000'])
+    await assertNoSubscription('/v1/nodes', taskToken(seal, { ...task, allocation }), 503)
+  const ask = () =>
+    api.ask('GET', '/v1/nodes', undefined, bearer(derivedTaskToken(clusterKey, task)))
+  assert.is((await ask()).status, 200)
+  cluster.apply({ type: 'scale-job', job, count: 0, ifMatch: null, copies: null })
+  pass(10_000)
+  assert.is((await ask()).status, 401)
+})
+
+shards('a token subscribes the node to no job outside its folders', async () => {
+  const token = cluster.readerOf('blog')
+  await assertNoSubscription(`/v1/allocations/${instance.body.id}`, token, 404)
+  await assertNoSubscription('/v1/jobs/shop%2Fweb/why', token, 403)
+  const node = `node=${instance.member}`
+  for (const list of ['allocations', 'usage', 'events'])
+    for (const filter of ['', `job=${job}`, node])
+      await assertNoSubscription(`/v1/${list}?${filter}`, token, 200)
+  for (const path of ['advice', 'services', `jobs?${node}`])
+    await assertNoSubscription(`/v1/${path}`, token, 200)
+})
+
+shards('a held prefix gets new jobs without a walk over all jobs', async () => {
+  const view = cluster.view(reader)
+  let walks = 0
+  const shardedJobs = (scope) => {
+    if ('prefix' in scope) walks++
+    return view.shardedJobs(scope)
+  }
+  const wanted: string[] = []
+  const interests = new Interests({
+    view: () => ({ ...view, shardedJobs }),
+    tell: ({ jobs }) => wanted.push(...jobs),
+    timers: { now: () => 0 },
+  })
+  const { controller } = interests
+  interests.hold({ prefix: 'shop/' })
+  new ControllerSet(console).run(controller)
+  controller.enqueue()
+  await controller.idle()
+  walks = 0
+  for (const id of ['shop/new', 'blog/new']) cluster.submit(webJob({ id, count: 1 }))
+  controller.enqueue()
+  await controller.idle()
+  controller.stop()
+  assert.equal([wanted, walks], [[job, 'shop/new'], 0])
 })
 
 shards.run()

@@ -91,6 +91,38 @@ test('a first read shows all instances, or gets 503 without the holders', () =>
       assert.is((await world.ask('GET', path)).status, 200, path)
   }))
 
+test('a stranger or the token of another folder subscribes the node to nothing', () =>
+  ShardedWorld.run(async (world) => {
+    const { cluster } = world
+    await world.create(service('web', labels))
+    await world.create(budget)
+    const job = await deploy(world)
+    const { id } = cluster
+      .view(nameOf(cluster.view().stewardOf(job)!))
+      .allocations({ job })[0]!.body
+    const paths = [
+      ...readsOf(job).map(([path]) => path),
+      ...['pods?watch=1', 'events', 'endpoints', 'nodes'].map((rest) => `/api/v1/${rest}`),
+      ...['pods', 'nodes'].map((kind) => `/apis/metrics.k8s.io/v1beta1/${kind}`),
+      ...['events', 'queue', 'deployments', 'groups'].map((rest) => `/v2/${rest}`),
+      ...['state', 'slaves'].map((rest) => `/mesos/${rest}`),
+    ]
+    const subscribing: string[] = []
+    world.forget(job)
+    for (const token of [`task:${id}:main:${'x'.repeat(32)}`, cluster.readerOf('blog')])
+      for (const path of paths) {
+        const answer = await fetch(world.url + path, {
+          headers: { authorization: `Bearer ${token}` },
+        })
+        cluster.agents.advance(2000)
+        await answer.body!.cancel()
+        if (cluster.view().knowledgeOf(job) === 'unknown') continue
+        subscribing.push(`${token.slice(0, 4)} ${path}`)
+        world.forget(job)
+      }
+    assert.equal(subscribing, [])
+  }))
+
 test('an eviction counts the pods of all jobs in its budget', () =>
   ShardedWorld.run(async (world) => {
     await world.create(budget)

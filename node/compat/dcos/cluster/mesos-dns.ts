@@ -1,12 +1,12 @@
 /** The HTTP interface of Mesos-DNS. It answers from the same zone as the agent's DNS, for the folders of the caller. */
-import { callerOf, covers } from '../../../api/auth/caller.ts'
+import { callerOf } from '../../../api/auth/caller.ts'
 import { viewFor } from '../../../api/auth/visible.ts'
+import { visiblePart } from '../../../api/read-scopes.ts'
 import { allAllocations } from '../../../api/whole-cluster.ts'
 import { flatMapInSlices } from '../../../base/slices.ts'
 import { movingTtl } from '../../../features/discovery/dns/records.ts'
 import { readNodes } from '../../../features/discovery/read-table.ts'
 import { meshName, mesosLabel, nodeName } from '../../../tasks/services/full-names.ts'
-import { scopesOfJobs } from '../../shared/checked-view.ts'
 import type { Call, Routes } from '../http/call.ts'
 import { ownHost } from './admin-router.ts'
 import { type KnownZone, zoneFor } from './zones.ts'
@@ -22,14 +22,8 @@ export const dnsRoutes: Routes = [
   [/^\/v1\/enumerate$/, { GET: enumerate }],
 ]
 
-function requireVisibleJobs({ backend, request }: Call): Promise<void> {
-  const jobs = backend.view().shardedJobs({ prefix: '' })
-  const visible = jobs.filter((job) => covers(callerOf(request), job))
-  return backend.interests.require(...scopesOfJobs(visible))
-}
-
 async function zoneOf(call: Call): Promise<KnownZone> {
-  await requireVisibleJobs(call)
+  await call.backend.interests.require(visiblePart({ prefix: '' }, call.request))
   return zoneFor(call.backend, callerOf(call.request))
 }
 
@@ -66,7 +60,6 @@ async function services(call: Call) {
 }
 
 async function enumerate(call: Call) {
-  await requireVisibleJobs(call)
   const view = viewFor(call.backend, call.request)
   const nodes = readNodes(view)
   const tasks = await flatMapInSlices(await allAllocations(view), ({ state, member, body }) => {

@@ -6,6 +6,7 @@ import type { ServerResponse } from 'node:http'
 import type { Follower } from '../../../../protocol/contract/changes.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { callerOf, covers } from '../../../api/auth/caller.ts'
+import { holdDuring, visiblePart } from '../../../api/read-scopes.ts'
 import { Controller } from '../../../base/controller/controller.ts'
 import { beginEvents, EventClients, push } from '../../../http/event-stream.ts'
 import type { Agent } from '../../shared/agent.ts'
@@ -42,7 +43,7 @@ export class EventStreams {
 
   async add({ request, reply, query }: Call) {
     if (request.method === 'HEAD') return reply.type('text/event-stream').send()
-    await this.#agent.backend.interests.require(allJobs)
+    await this.#agent.backend.interests.require(visiblePart(allJobs, request))
     this.#deployments ??= await this.#open()
     if (this.#listeners.isFull)
       throw new Refusal(
@@ -53,6 +54,7 @@ export class EventStreams {
     const sees = (id: string) => covers(caller, id)
     const listener = { response: reply.raw, types: query.getAll('event_type'), sees }
     this.#listeners.add(listener)
+    holdDuring(reply, this.#agent.backend, allJobs)
     beginEvents(reply)
     const fieldsFor = () => ({ remoteAddress: request.raw.socket.remoteAddress })
     this.#tell([{ eventType: 'event_stream_attached', fieldsFor }], [listener])
@@ -88,7 +90,6 @@ export class EventStreams {
   #start(): () => void {
     const { backend } = this.#agent
     const tasks = new TaskEvents()
-    const release = backend.interests.hold(allJobs)
     const unsubscribe = backend.subscribe(({ notification }) =>
       this.#find((view) => tasks.of(view, notification)),
     )
@@ -100,7 +101,6 @@ export class EventStreams {
     this.#agent.controllers.run(controller)
     return () => {
       unsubscribe()
-      release()
       controller.stop()
       this.#deployments = undefined
       this.#follower?.close()

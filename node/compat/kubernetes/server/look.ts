@@ -1,7 +1,7 @@
 /** One look of the watches at the objects. Watches of the same kind share what it computes. */
 import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
 import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
-import { NotLoaded } from '../../shared/checked-view.ts'
+import { NotLoaded } from '../../../api/checked-view.ts'
 import type { Reading } from '../../shared/reading.ts'
 import type { Resource } from '../kinds/resource.ts'
 import { keyOf, namedBy } from '../objects/object.ts'

@@ -1,9 +1,9 @@
 /** A request of an operator. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { callerOf } from '../../../api/auth/caller.ts'
+import { checkedView } from '../../../api/checked-view.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { CallerView } from '../../shared/caller-view.ts'
-import { checkedView } from '../../shared/checked-view.ts'
 
 export interface Call extends Agent {
   readonly request: FastifyRequest

@@ -1,7 +1,7 @@
 /** What a master and its agents answer to GET. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { whenLoaded } from '../../../api/checked-view.ts'
 import type { Agent } from '../../shared/agent.ts'
-import { whenLoaded } from '../../shared/checked-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { type Call, siteOf } from './call.ts'

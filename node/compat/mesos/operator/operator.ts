@@ -2,9 +2,9 @@
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { operationsIn, uuidOfOperation } from '../../../../protocol/frameworks/operations.ts'
+import { whenLoaded } from '../../../api/checked-view.ts'
 import type { Agent } from '../../shared/agent.ts'
 import type { CallerView } from '../../shared/caller-view.ts'
-import { whenLoaded } from '../../shared/checked-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'
 import { shownOperation } from '../translate/reserved.ts'

@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { Backend } from '../../../../node/api/backend.ts'
+import { isNotReady } from '../../../../node/api/checked-view.ts'
 import { kubernetesControllers } from '../../../../node/compat/kubernetes/controllers/controllers.ts'
 import {
   planDeletion,
@@ -32,7 +33,6 @@ import { noteFate, ownersOf } from '../../../../node/compat/kubernetes/store/own
 import { secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { settingsOf } from '../../../../node/compat/kubernetes/translate/settings.ts'
-import { isNotReady } from '../../../../node/compat/shared/checked-view.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import { readBundle } from '../../../../protocol/records/bundle.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'

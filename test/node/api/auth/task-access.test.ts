@@ -44,7 +44,7 @@ function accessWith({
     const state = states[id]
     return state && ({ state, member: here.id, body: { job: 'web' } } as AllocationView)
   }
-  const view = () => ({ allocation })
+  const view = () => ({ allocation, listedAllocation: () => undefined })
   const trust = { seal: self.seal, keys: () => keys, isRevoked: () => isRevoked }
   return new TaskAccess({ ...trust, view, api: () => api, apiAddress: () => apiAddress })
 }

@@ -1,14 +1,18 @@
 /**
- * With shards, a node has only some allocations. The compatibility APIs read through a view that never shows a part of
+ * With shards, a node has only some allocations. The APIs read through a view that never shows a part of
  * a job's allocations as all of them. It subscribes to the job and throws `NotLoaded`. The reader waits and retries.
  */
-import { remembered } from '../../../protocol/base/remembered.ts'
-import type { Scope } from '../../../protocol/contract/shards.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { byService } from '../../../protocol/views/service.ts'
-import type { Backend } from '../../api/backend.ts'
-import type { Interests } from '../../cluster/interests.ts'
-import { RequestProblem } from '../../http/problem.ts'
+import { remembered } from '../../protocol/base/remembered.ts'
+import type { Scope } from '../../protocol/contract/shards.ts'
+import type { ClusterView } from '../../protocol/contract/view.ts'
+import { byService } from '../../protocol/views/service.ts'
+import type { Folders, Interest, Interests } from '../cluster/interests.ts'
+import { RequestProblem } from '../http/problem.ts'
+
+export interface ViewSource {
+  view(): ClusterView
+  readonly interests: Interests
+}
 
 /** If nobody catches it, the client gets 503. */
 export class NotLoaded extends RequestProblem {
@@ -25,7 +29,7 @@ export class NotLoaded extends RequestProblem {
 const loadRoundsMax = 64
 
 /** Subscribes to all scopes at once. Throws `NotLoaded` while one is unknown. */
-export function requireLoaded(interests: Interests, scopes: readonly Scope[]): void {
+export function requireLoaded(interests: Interests, scopes: readonly Interest[]): void {
   if (!interests.knows(...scopes)) throw new NotLoaded(() => interests.require(...scopes))
 }
 
@@ -47,40 +51,63 @@ export function isNotReady(error: unknown): boolean {
 }
 
 /** `placedJobIds` and `hostIds` are not checked. They list only what this node has. */
-export function checkedView(backend: Pick<Backend, 'view' | 'interests'>): ClusterView {
-  return withChecks(backend.view(), backend.interests)
+export function checkedView(backend: ViewSource): ClusterView {
+  return sharedView(backend.view(), backend.interests)
 }
 
-const withChecks = remembered(
-  (view: ClusterView, interests: Interests): ClusterView => ({
+/** For one caller. It neither checks nor loads jobs outside the folders, so the reader must leave those out. */
+export function checkedViewOf(backend: ViewSource, folders: Folders): ClusterView {
+  const view = backend.view()
+  if (!view.mayHaveShards()) return view
+  const check: Check = (scopes) =>
+    requireLoaded(
+      backend.interests,
+      scopes.map((scope) => ({ ...scope, folders })),
+    )
+  return {
+    ...withChecks(view, check),
+    placedJobIds(prefix = '') {
+      check([{ prefix }])
+      return view.placedJobIds(prefix)
+    },
+  }
+}
+
+type Check = (scopes: readonly Scope[]) => void
+
+const sharedView = remembered((view: ClusterView, interests: Interests) =>
+  withChecks(view, (scopes) => requireLoaded(interests, scopes)),
+)
+
+function withChecks(view: ClusterView, check: Check): ClusterView {
+  return {
     ...view,
     allocations(filter = {}) {
-      requireLoaded(interests, [scopeOf(filter)])
+      if (filter.member !== view.self) check([scopeOf(filter)])
       return view.allocations(filter)
     },
     allocation(allocation) {
-      requireLoaded(interests, [{ allocation }])
+      check([{ allocation }])
       return view.allocation(allocation)
     },
     why(job, only) {
-      requireLoaded(interests, [{ job }])
+      check([{ job }])
       return view.why(job, only)
     },
     service(name) {
-      const jobs = view.index(byService).idsWith(name)
-      requireLoaded(interests, scopesOfJobs(jobs))
+      check(scopesOfJobs(view.index(byService).idsWith(name)))
       return view.service(name)
     },
-  }),
-)
+  }
+}
 
 function scopeOf({ job, member }: { readonly job?: string; readonly member?: string }): Scope {
   if (job !== undefined) return { job }
   return member === undefined ? { prefix: '' } : { member }
 }
 
-export function scopesOfJobs(jobs: readonly string[]): Scope[] {
-  return jobs.map((job) => ({ job }))
+export function scopesOfJobs(jobs: readonly string[], folders?: Folders): Interest[] {
+  return jobs.map((job) => ({ job, folders }))
 }
 
 /** It changes with every record. The digest alone leaves out the sharded ones. */
