@@ -8,15 +8,18 @@ import { newsMs } from '../../base/config.ts'
 import { type JobId, type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import type { Notification } from '../../contract/effect.ts'
 import { isSameNews, toldReasonFields } from '../../records/allocation.ts'
+import { flagsOf } from '../../records/instance-flags.ts'
+import { entriesOf, hashOfKey, isKept } from '../../records/kept.ts'
 import { kinds } from '../../records/kinds.ts'
 import { newestVersionOf } from '../job/deployment.ts'
 import { type Job, jobVersion } from '../job/job.ts'
 import type { PlacementContext, Written } from './context.ts'
 import type { Inventory, InventoryChange } from './inventory.ts'
-import type { Placed } from './placed.ts'
+import { keyOfPlaced, type Placed } from './placed.ts'
+import { keyOfJob } from './placement-ring.ts'
 
 export interface NotificationSources {
-  readonly context: Pick<PlacementContext, 'self' | 'read' | 'versions'>
+  readonly context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'shards'>
   readonly inventory: Pick<Inventory, 'job' | 'allocation'>
   /** When this member began. */
   readonly since: Millis
@@ -106,9 +109,7 @@ function notificationsOfAllocation(
 ): Notification[] {
   // An allocation whose record is gone had ended long before.
   if (now === undefined || !isNews({ author: now.member, stamp: now.stamp }, sources)) return []
-  // A new subscriber or holder gets old records.
-  const isCopy = before === undefined && now.isSharded
-  if (isCopy && millisOf(now.stamp) < sources.time - newsMs) return []
+  if (before === undefined && isLateCopy(now, sources)) return []
   const { id: allocation, job, state, healthy } = now.body
   if (before !== undefined && isSameNews(before.body, now.body)) return []
   const told = {
@@ -120,6 +121,22 @@ function notificationsOfAllocation(
     ...toldReasonFields(now.body),
   }
   return [{ type: 'allocation-changed', ...told }]
+}
+
+/**
+ * Whether the first record that this node gets of an allocation tells of an old change. New subscribers and holders get
+ * such records. A move into or out of a shard gives one a new stamp, but the host's list has it from before.
+ */
+export function isLateCopy(placed: Placed, { context, time }: NotificationSources): boolean {
+  const { member, body, stamp, isSharded } = placed
+  if (member === context.self || !(isSharded || context.shards?.().isInUse)) return false
+  if (isSharded && millisOf(stamp) < time - newsMs) return true
+  if (millisOf(body.createdStamp) >= time - newsMs) return false
+  const list = kinds.kept.read(context.read(kinds.kept.key(member))?.body ?? null)
+  if (list === undefined) return false
+  const key = keyOfPlaced(placed)
+  const entry = entriesOf(list, keyOfJob(body.job)).find((each) => each.key === hashOfKey(key))
+  return entry === undefined ? isKept(list, key) : entry.flags === flagsOf(body)
 }
 
 function isNews(

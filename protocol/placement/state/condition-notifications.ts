@@ -1,10 +1,10 @@
 /** Reports the conditions of tasks and nodes when they begin and end, and the new address of a node. */
-import { type MemberId, type Millis, millisOf } from '../../base/id.ts'
+import { type MemberId, millisOf } from '../../base/id.ts'
 import type { Notification } from '../../contract/effect.ts'
 import { type Condition, isSameCondition } from '../../records/condition.ts'
 import { nodeAddressIn } from '../../records/mesh-range.ts'
 import type { NodeBody } from '../../records/node.ts'
-import type { NotificationSources } from './change-notifications.ts'
+import { isLateCopy, type NotificationSources } from './change-notifications.ts'
 import type { Inventory, InventoryChange } from './inventory.ts'
 import type { Placed } from './placed.ts'
 
@@ -17,13 +17,13 @@ interface Change {
 export function conditionNotifications(
   { before }: InventoryChange,
   inventory: Pick<Inventory, 'node' | 'allocation'>,
-  { since }: Pick<NotificationSources, 'since'>,
+  sources: NotificationSources,
 ): Notification[] {
   const notifications: Notification[] = []
   for (const [member, earlier] of before.nodes)
     notifications.push(...ofNode(member, earlier, inventory.node(member)))
   for (const [id, earlier] of before.allocations)
-    notifications.push(...ofTasks(earlier, inventory.allocation(id), since))
+    notifications.push(...ofTasks(earlier, inventory.allocation(id), sources))
   return notifications
 }
 
@@ -49,9 +49,10 @@ function ofNode(member: MemberId, before: NodeBody, now: NodeBody | undefined): 
 function ofTasks(
   before: Placed | undefined,
   now: Placed | undefined,
-  since: Millis,
+  sources: NotificationSources,
 ): Notification[] {
-  if (now === undefined || millisOf(now.stamp) < since) return []
+  if (now === undefined || millisOf(now.stamp) < sources.since) return []
+  if (before === undefined && isLateCopy(now, sources)) return []
   const { id: allocation, job, tasks } = now.body
   return tasks.flatMap(({ name: task, state, conditions }, i): Notification[] => {
     if (state !== 'running') return []

@@ -280,4 +280,21 @@ shards('a held prefix gets new jobs without a walk over all jobs', async () => {
   assert.equal([wanted, walks], [[job, 'shop/new'], 0])
 })
 
+shards('turning shards off reports no old changes, but the next ones', () => {
+  const scale = (count) => {
+    cluster.apply({ type: 'scale-job', job, count, ifMatch: null, copies: null })
+    pass(10_000)
+  }
+  scale(1)
+  const states = []
+  api.backend.subscribe(({ notification }) => {
+    if (notification.type === 'allocation-changed') states.push(notification.state)
+  })
+  cluster.apply({ type: 'set-shard-holders', holders: null, copies: null })
+  pass(10_000)
+  assert.equal([cluster.view(reader).allocations().length, states], [2, []])
+  scale(0)
+  assert.is(states.at(-1), 'complete')
+})
+
 shards.run()
