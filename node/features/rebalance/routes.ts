@@ -32,17 +32,16 @@ export function rebalanceRoutes(backend: Source): Route[] {
     route({
       method: 'POST',
       path: '/v1/rebalance/plan',
-      reads: 'all',
       need: { role: 'read', subject: 'cluster' },
       summary: 'List the moves of a rebalance (dry run)',
       body: { name: 'RebalanceOptions', schema: optionsSchema },
       bodyIsOptional: true,
       answers: {
         200: { shape: { name: 'RebalancePlan', schema: planSchema } },
-        ...problemAnswers(404, 422),
+        ...problemAnswers(404, 422, 503),
       },
       handle({ body }) {
-        const view = backend.view()
+        const view = unshardedView(backend)
         return toPlan(planOf(checkBody('rebalance', optionsSchema, body ?? {}), view), view)
       },
     }),
@@ -93,6 +92,20 @@ function automaticRoutes(backend: Source): Route[] {
   ]
 }
 
+/** A rebalance needs all allocations on all nodes. They may not fit there, so a person has to turn shards off. */
+function unshardedView(backend: Source): ClusterView {
+  const view = backend.view()
+  const { holders } = view.shards()
+  if (holders !== null)
+    throw new RequestProblem(
+      'invalid',
+      'a rebalance cannot run with shards: run `starling shards --holders all` first, ' +
+        `and \`starling shards --holders ${holders}\` afterwards`,
+    )
+  if (view.shardedJobs({ prefix: '' }).length === 0) return view
+  throw new RequestProblem('not-ready', 'allocations are still leaving their shards: try again')
+}
+
 /** A name that is misspelt must not look like a job that is in balance. */
 function planOf(options: RebalanceOptions, view: ClusterView) {
   for (const name of options.jobs ?? []) {
@@ -104,7 +117,7 @@ function planOf(options: RebalanceOptions, view: ClusterView) {
 }
 
 async function begin(backend: Source, { moves: wished, ...options }: Infer<typeof wishSchema>) {
-  const view = backend.view()
+  const view = unshardedView(backend)
   if (wished !== undefined && wished.length > (options.maxMoves ?? wished.length))
     throw new RequestProblem('invalid', 'there are more moves than maxMoves allows')
   const moves = wished?.map((move) => moveOf(move, view)) ?? planOf(options, view).moves

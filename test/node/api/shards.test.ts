@@ -10,6 +10,7 @@ import { newClusterKey } from '../../../node/cluster/identity/cluster-key.ts'
 import { createSeal } from '../../../node/cluster/identity/identity.ts'
 import { Interests } from '../../../node/cluster/interests.ts'
 import { adviceRoutes } from '../../../node/features/advice/routes.ts'
+import { rebalanceRoutes } from '../../../node/features/rebalance/routes.ts'
 import { shardRoutes } from '../../../node/features/shards/routes.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
 import { planPools } from '../../../protocol/placement/pools/plan.ts'
@@ -38,7 +39,7 @@ shards.before.each(async () => {
   reader = names.find((name) => cluster.view(name).allocations().length === 0)
   const backend = new TestBackend(cluster, reader)
   api = await serve(cluster, reader, {
-    routes: [...adviceRoutes(backend), ...shardRoutes(backend)],
+    routes: [...adviceRoutes(backend), ...shardRoutes(backend), ...rebalanceRoutes(backend)],
   })
 })
 
@@ -295,6 +296,18 @@ shards('turning shards off reports no old changes, but the next ones', () => {
   assert.equal([cluster.view(reader).allocations().length, states], [2, []])
   scale(0)
   assert.is(states.at(-1), 'complete')
+})
+
+shards('a rebalance is refused before its plan, until all allocations are back', async () => {
+  const assertStatus = async (status) => {
+    for (const path of ['/v1/rebalance/plan', '/v1/rebalance'])
+      assert.is((await api.ask('POST', path, {})).status, status, path)
+  }
+  await assertStatus(422)
+  cluster.request({ type: 'set-shard-holders', holders: null, copies: 1 }, reader)
+  await assertStatus(503)
+  pass(10_000)
+  await assertStatus(200)
 })
 
 shards.run()
