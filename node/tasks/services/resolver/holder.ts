@@ -1,10 +1,11 @@
 /** A holder's side of service discovery: it answers subscribers. */
 
 import type { JobId } from '../../../../protocol/base/id.ts'
+import type { Follower } from '../../../../protocol/contract/changes.ts'
 import type { Knowledge } from '../../../../protocol/contract/shards.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { knowledgeOfAll, shardedJobsOf } from '../../../../protocol/views/sharded-service.ts'
-import { sleep } from '../../../base/controller/sleep.ts'
+import { sleep, sleepWhile } from '../../../base/controller/sleep.ts'
 import type { Timers } from '../../../base/controller/timers.ts'
 import { type Answer, answerFor, type Tags } from './answer.ts'
 import type { Completeness } from './replica-state.ts'
@@ -30,6 +31,9 @@ export class Holder {
   readonly #init: HolderInit
   readonly #state: () => Completeness
   #subscribers = 0
+  /** The view has fewer followers than a holder has subscribers, so they share one. */
+  #follower: Follower | undefined
+  #changes = 0
 
   constructor(init: HolderInit, state: () => Completeness) {
     this.#init = init
@@ -43,12 +47,13 @@ export class Holder {
     const isLasting = names.some((name) => shardedJobsOf(view(), name).length > 0)
     if (this.#subscribers >= (isLasting ? lastingMax : subscribersMax)) return undefined
     const until = timers.now() + pollMs
-    const follower = view().follow()
+    let seen: number | undefined
     this.#subscribers++
     try {
       while (this.#state() !== 'unknown' && !signal?.aborted) {
-        const changes = follower.take()
-        const isQuiet = changes?.keys.size === 0 && changes.jobs.size + changes.members.size === 0
+        const changes = this.#countChanges()
+        const isQuiet = changes === seen
+        seen = changes
         const answers = isQuiet && this.#state() === 'complete' ? [] : await this.#read(names)
         const news = answers.filter(({ name, tag, isStale }) => isStale || tag !== tags.get(name))
         if (news.length > 0 || timers.now() >= until) return news
@@ -56,18 +61,26 @@ export class Holder {
       }
       return undefined
     } finally {
-      this.#subscribers--
-      follower.close()
+      if (--this.#subscribers === 0) {
+        this.#follower?.close()
+        this.#follower = undefined
+      }
     }
+  }
+
+  #countChanges(): number {
+    this.#follower ??= this.#init.view().follow()
+    const changes = this.#follower.take()
+    const isQuiet = changes?.keys.size === 0 && changes.jobs.size + changes.members.size === 0
+    return isQuiet ? this.#changes : ++this.#changes
   }
 
   async #read(names: readonly string[]): Promise<Answer[]> {
     const { view, timers, wantRecords } = this.#init
     const jobs = names.flatMap((name) => shardedJobsOf(view(), name))
     for (const job of jobs) wantRecords(job)
-    const until = timers.now() + recordsMs
-    while (knowledgeOfAll(view(), jobs) !== 'complete' && timers.now() < until)
-      await sleep(timers, recordsLookMs)
+    const lacksRecords = (): boolean => knowledgeOfAll(view(), jobs) !== 'complete'
+    await sleepWhile(timers, recordsMs, lacksRecords, recordsLookMs)
     return names.map((name) =>
       this.#answerFor(name, knowledgeOfAll(view(), shardedJobsOf(view(), name))),
     )

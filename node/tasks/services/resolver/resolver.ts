@@ -11,7 +11,7 @@ import { hasRestrictions } from '../../../../protocol/network-policy/own-rules.t
 import { knowledgeOfAll, shardedJobsOf } from '../../../../protocol/views/sharded-service.ts'
 import { Controller, type Result } from '../../../base/controller/controller.ts'
 import type { ControllerSet } from '../../../base/controller/controller-set.ts'
-import { sleep } from '../../../base/controller/sleep.ts'
+import { sleepWhile } from '../../../base/controller/sleep.ts'
 import { Announcer, type AnnouncerInit } from './announcer.ts'
 import { serviceFrom } from './answer.ts'
 import { Holder, type HolderInit } from './holder.ts'
@@ -27,7 +27,6 @@ export type ResolverInit = ReplicaStateInit &
 
 const reviewMs = 100
 const aloneReviewMs = 2000
-const lookMs = 10
 
 /** `subject` is set if the `demandOf` that service or job may have changed. */
 type Listener = (subject?: string) => void
@@ -111,7 +110,7 @@ export class Resolver {
   /** Also waits for the first request to a holder. With `isPatient` it waits as long as the service is unknown. */
   async resolve(name: string, limitMs: number, isPatient = false): Promise<Resolution> {
     this.lookUp(name)
-    await this.#waitWhile(limitMs, () => {
+    await sleepWhile(this.#init.timers, limitMs, () => {
       if (this.isPartial && this.#subscriptions.isPending(name)) return true
       const [found, followedMs] = [this.#read(name), this.#sharded.followedMs(name)]
       if (found === 'unknown') return isPatient || followedMs !== undefined
@@ -130,7 +129,7 @@ export class Resolver {
   async fetch(subject: string, limitMs: number): Promise<void> {
     const job = jobOfKey(subject)
     if (job === undefined) await this.resolve(subject, limitMs)
-    else await this.#waitWhile(limitMs, () => !this.knowsJob(job))
+    else await sleepWhile(this.#init.timers, limitMs, () => !this.knowsJob(job))
   }
 
   /** For how long a sharded service or `jobKey` has been followed. */
@@ -206,12 +205,6 @@ export class Resolver {
   #asksAnyNode(name: string): boolean {
     if (this.completeness === 'complete') return false
     return this.isPartial || this.#sharded.jobsOf(name).length === 0
-  }
-
-  async #waitWhile(limitMs: number, waits: () => boolean): Promise<void> {
-    const { timers } = this.#init
-    const until = timers.now() + limitMs
-    while (waits() && timers.now() < until) await sleep(timers, lookMs)
   }
 
   #review(): Result {

@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert'
 import { peersOf } from '../../../../node/tasks/services/peers.ts'
 import { requireInstances } from '../../../../node/tasks/services/require-instances.ts'
 import type { Resolver } from '../../../../node/tasks/services/resolver/resolver.ts'
+import { jobKey } from '../../../../protocol/discovery/holders.ts'
 import { Lookups, lookedUp } from '../../../../scripts/controller-fuzzer/subjects/lookups.ts'
 import type { World } from '../../../../scripts/controller-fuzzer/world/world.ts'
 import { withWorld } from '../../world.ts'
@@ -160,6 +161,27 @@ test(
           .map(({ endpoints }) => endpoints.length > 0),
         [true, true],
       )
+  }),
+)
+
+test(
+  'a full holder leaves followers of the view to other readers',
+  withShards(async ({ world, holders: [holder], at }) => {
+    const ask = () => at(holder!).holder.answer(new Map([['none', '']]))
+    const answers = Promise.allSettled(Array.from({ length: 100 }, ask))
+    world.node(holder!)!.view().follow().close()
+    assert.ok((await answers).every(({ value }) => value?.length === 1))
+  }),
+)
+
+test(
+  'names that do not exist cause no subscription',
+  withShards(async ({ client, at }) => {
+    for (const subject of ['none', jobKey('none')]) {
+      await at(client).fetch(subject, 0)
+      assert.is(at(client).demandOf(subject), undefined)
+      assert.not.ok(at(client).subscribed().includes(subject))
+    }
   }),
 )
 
