@@ -20,6 +20,11 @@ export const limits = {
 
   /** 10,000 jobs × 3 keys + 100,000 allocations, doubled: about 300 MB at 1 KiB each. */
   records: 300_000,
+  /**
+   * For snapshots, backups and other lists of a whole replica. `records` only stops new writes, so a replica can have
+   * more. No heap holds this many.
+   */
+  listedRecords: 100_000_000,
   /** What these may take of the memory, by `weightOf`: 300,000 × 3.5 KiB. The heap of Node.js ends at 2 or 4 GiB. */
   replicaWeight: 1024 * mib,
   /**

@@ -105,7 +105,7 @@ const snapshotFields = {
   config: configSchema,
   nodes: list(snapshotNodeSchema, limits.members, 1),
   /** By key, then newest first. */
-  records: list(snapshotRecordSchema, limits.records),
+  records: list(snapshotRecordSchema, limits.listedRecords),
 }
 
 export const snapshotSchema = refine(object(snapshotFields, open), checkNodes)

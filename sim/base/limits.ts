@@ -62,8 +62,8 @@ export const networkLimits = {
 }
 
 export const whatIfLimits = {
-  /** 100,000 records of 1 KiB, which JSON doubles, are 200 MiB. V8 cannot hold a text of more than 512 MiB. */
-  snapshotBytes: 256 * 1024 * 1024,
+  /** A full replica can need more than 300 MiB. V8 cannot hold a text of more than 512 MiB. */
+  snapshotBytes: 500 * 1024 * 1024,
   /** A file with a job or with what-ifs. An agent takes requests of the same size. */
   jobFileBytes: 1024 * 1024,
   /** Simulated time in which the cluster has to come to rest after a what-if. What takes longer is told as a risk. */

@@ -17,7 +17,7 @@ import { paint } from '../text/colour.ts'
 const [readyMs, reportMs] = [10_000, 40_000]
 
 /** The simulator takes snapshots of the same size. */
-const snapshotBytesMax = 256 * 1024 * 1024
+const snapshotBytesMax = 500 * 1024 * 1024
 
 export function addDoctor(program: Command): void {
   reading(program, 'doctor', 'Run diagnostics on the cluster and suggest fixes')

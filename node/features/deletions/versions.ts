@@ -29,7 +29,7 @@ const versionSchema = object(
 )
 
 export const versionsSchema = object(
-  { members: list(anyText, limits.members), versions: list(versionSchema, limits.records) },
+  { members: list(anyText, limits.members), versions: list(versionSchema, limits.listedRecords) },
   open,
 )
 

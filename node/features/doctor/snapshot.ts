@@ -43,7 +43,7 @@ const readSchema = having({
   at: integer(0, lastDate),
   self: memberId,
   nodes: list(patientSchema, limits.members, 1),
-  records: list(recordSchema, limits.records),
+  records: list(recordSchema, limits.listedRecords),
 })
 
 /** Takes the parsed JSON of a file. If that is no snapshot, it returns what is wrong. */

@@ -58,7 +58,10 @@ export const planSchema = object({
   ),
   staying: described(
     'These instances were not considered.',
-    list(object({ reason: anyText, instances: whole, jobs: list(anyText, limits.records) }), 64),
+    list(
+      object({ reason: anyText, instances: whole, jobs: list(anyText, limits.listedRecords) }),
+      64,
+    ),
   ),
   isPartial: described('A limit has ended the plan, so there may be more to do.', boolean()),
 })

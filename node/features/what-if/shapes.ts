@@ -14,7 +14,7 @@ import { anyText, measured, resources, whole } from '../../api/shapes.ts'
 import { problemSchema } from '../../http/problem.ts'
 import type { Shape } from '../../http/route.ts'
 
-const movesMax = limits.records
+const movesMax = limits.listedRecords
 
 const move = object({
   job: anyText,

@@ -1,6 +1,10 @@
 /** Every route answers, in the shape that the OpenAPI document gives it. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { indexSchema } from '../../../node/features/backup/bucket/index-file.ts'
+import { versionsSchema } from '../../../node/features/deletions/versions.ts'
+import { examineSnapshot } from '../../../node/features/doctor/snapshot.ts'
+import { limits } from '../../../protocol/base/limits.ts'
 import { check } from '../../../protocol/base/schema.ts'
 import { snapshotSchema } from '../../../protocol/contract/snapshot.ts'
 import { memberNamed, nameOf } from './cluster.ts'
@@ -389,6 +393,21 @@ routes('GET /v1/cluster', async () => {
   assert.equal([self, name], [memberNamed('n1'), 'n1'])
   assert.equal((await call('GET', '/v1/cluster/agents')).json.items, [])
   assert.is((await call('GET', '/v1/failures')).json.periods.length, 48)
+})
+
+routes('snapshots and backups open with more records than a replica takes writes for', async () => {
+  const many = (item: unknown): unknown[] => Array(limits.records + 1).fill(item)
+  const snapshot = (await call('GET', '/v1/snapshot')).json
+  const record = { ...snapshot.records[0], body: null }
+  snapshot.records = many(record)
+  assert.ok(check(snapshotSchema, snapshot).ok)
+  assert.not('wrong' in examineSnapshot(snapshot))
+  const { key, stamp, author, counter } = record
+  const versions = many({ key, stamp, author, counter, isDeleted: true })
+  assert.ok(check(versionsSchema, { members: [], versions }).ok)
+  const index = { format: 'starling-bucket-backup/1', id: 'a', files: [], volumes: [] }
+  const items = many({ kind: 'variable', name: 'a', value: 'b' })
+  assert.ok(check(indexSchema, { ...index, items }).ok)
 })
 
 routes('GET /v1/snapshot holds all', async () => {

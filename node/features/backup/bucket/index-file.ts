@@ -37,11 +37,14 @@ const volumeSchema = having({
 export const indexSchema = having({
   format: literal('starling-bucket-backup/1'),
   id: anyText,
-  items: list(restorableSchema, limits.records),
-  files: list(having({ sha256: digestSchema, size: natural, blob: blobSchema }), limits.records),
-  volumes: list(volumeSchema, limits.records),
+  items: list(restorableSchema, limits.listedRecords),
+  files: list(
+    having({ sha256: digestSchema, size: natural, blob: blobSchema }),
+    limits.listedRecords,
+  ),
+  volumes: list(volumeSchema, limits.listedRecords),
   /** Why it is partial. */
-  problems: optional(list(anyText, limits.records)),
+  problems: optional(list(anyText, limits.listedRecords)),
   /** Set if its agent could not catch up with a quorum. It knew of no complete backup after this time. */
   knownUntil: optional(natural),
 })

@@ -26,7 +26,7 @@ const restoreShape = objectShape('Restore', {
   backup: nullable(anyText),
   step: literal('staging', 'stopping', 'swapping', 'incomplete', 'cancelling'),
   /** The nodes that the step waits for. */
-  nodes: list(anyText, limits.records),
+  nodes: list(anyText, limits.listedRecords),
 })
 
 export type Restore = Infer<typeof restoreShape.schema>
@@ -40,14 +40,14 @@ const requestShape = objectShape('RestoreRequest', {
 const savedShape = objectShape('SavedVolumes', {
   volumes: list(
     object({ slot: whole, name: anyText, size: whole, node: anyText, isOfNode: boolean() }),
-    limits.records,
+    limits.listedRecords,
   ),
 })
 
 const planShape = objectShape('RestorePlan', {
-  obstacles: list(anyText, limits.records),
+  obstacles: list(anyText, limits.listedRecords),
   /** The node of each volume. Empty if there is an obstacle. */
-  nodes: list(object({ id: memberId, name: anyText }), limits.records),
+  nodes: list(object({ id: memberId, name: anyText }), limits.listedRecords),
 })
 
 function planRoute(backend: Backend): Route {

@@ -32,7 +32,7 @@ export interface Backup {
 const backupSchema = object({
   format: literal(format),
   at: whole,
-  items: list(itemSchema, limits.records),
+  items: list(itemSchema, limits.listedRecords),
   warning: optional(anyText),
 })
 
