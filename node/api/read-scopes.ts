@@ -2,12 +2,12 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { JobId } from '../../protocol/base/id.ts'
 import type { Scope } from '../../protocol/contract/shards.ts'
+import { scopesOfJobs } from '../cluster/checked-view.ts'
 import type { Interest } from '../cluster/interests.ts'
 import type { Page } from '../http/page.ts'
 import type { Route } from '../http/route.ts'
 import { callerOf } from './auth/caller.ts'
 import type { Backend } from './backend.ts'
-import { scopesOfJobs } from './checked-view.ts'
 import { wasForwarded } from './proxy.ts'
 
 type Source = Pick<Backend, 'interests'>

@@ -150,7 +150,7 @@ export const mutations: { readonly [name: string]: Mutation } = {
     subjects: [],
     hasShards: true,
     checker: 'pod lists',
-    edits: [['api/checked-view.ts', '!interests.knows(...scopes)', 'false']],
+    edits: [['cluster/checked-view.ts', '!interests.knows(...scopes)', 'false']],
   },
 }
 

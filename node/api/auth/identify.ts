@@ -4,6 +4,7 @@ import type { JobId } from '../../../protocol/base/id.ts'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { isEnded } from '../../../protocol/records/allocation.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import { requireLoaded } from '../../cluster/checked-view.ts'
 import {
   type AccountClaims,
   type AccountTokens,
@@ -14,7 +15,6 @@ import {
 import type { Interests } from '../../cluster/interests.ts'
 import { isSameToken } from '../../http/auth.ts'
 import { RequestProblem } from '../../http/problem.ts'
-import { requireLoaded } from '../checked-view.ts'
 import { digestOf, findAccessToken, idIn, isMeantAsAccessToken } from './access-tokens.ts'
 import { type Caller, everything, grantOf } from './caller.ts'
 import { taskNamedBy } from './task-token.ts'

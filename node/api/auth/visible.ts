@@ -4,7 +4,7 @@ import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
-import { checkedViewOf, type ViewSource } from '../checked-view.ts'
+import { checkedViewOf, type ViewSource } from '../../cluster/checked-view.ts'
 import { callerOf, covers, type Received } from './caller.ts'
 
 /**

@@ -1,8 +1,8 @@
 /** Finds who answers a request. DC/OS has each service under a path of its own, and some are at the root as well. */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { checkedView, whenLoaded } from '../../api/checked-view.ts'
 import { Controller } from '../../base/controller/controller.ts'
+import { checkedView, whenLoaded } from '../../cluster/checked-view.ts'
 import { isRead } from '../../http/auth.ts'
 import type { Agent } from '../shared/agent.ts'
 import { isForwardedWrite, takeForwardedWrite } from '../shared/forwarded-write.ts'

@@ -5,8 +5,8 @@
  * An item that throws `NotLoaded` is read again once its allocations are here.
  */
 
-import { NotLoaded, whenLoaded } from '../../api/checked-view.ts'
 import { Slices } from '../../base/slices.ts'
+import { NotLoaded, whenLoaded } from '../../cluster/checked-view.ts'
 
 export class Reading<State> {
   readonly #slices = new Slices()

@@ -1,7 +1,7 @@
 /** An admin switches between two holders and all, also during faults. Clients list the pods of sharded jobs. */
 
-import { isNotReady, whenLoaded } from '../../../node/api/checked-view.ts'
 import { Controller } from '../../../node/base/controller/controller.ts'
+import { isNotReady, whenLoaded } from '../../../node/cluster/checked-view.ts'
 import { podsAt } from '../../../node/compat/kubernetes/kinds/pods.ts'
 import { stemOfJob } from '../../../node/compat/kubernetes/store/stems.ts'
 import { Store } from '../../../node/compat/kubernetes/store/store.ts'

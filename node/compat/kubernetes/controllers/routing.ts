@@ -12,7 +12,7 @@ import {
   servicePrefix,
   subjectOf,
 } from '../../../../protocol/records/service-documents.ts'
-import { requireLoaded } from '../../../api/checked-view.ts'
+import { requireLoaded } from '../../../cluster/checked-view.ts'
 import { serviceListedBy } from '../objects/endpoints.ts'
 import { keyOf, type Named } from '../objects/object.ts'
 import { documentOf, parseDocumentName } from '../store/documents.ts'

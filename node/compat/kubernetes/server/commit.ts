@@ -3,9 +3,9 @@
  * that it concerns. It starts over if another write came first.
  */
 
-import { whenLoaded } from '../../../api/checked-view.ts'
 import { minorityWarnings } from '../../../api/minority.ts'
 import { attempt } from '../../../base/attempt.ts'
+import { whenLoaded } from '../../../cluster/checked-view.ts'
 import { Overtaken, retryOvertaken } from '../../shared/overtaken.ts'
 import type { Held } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'

@@ -1,7 +1,7 @@
 /** One look of the watches at the objects. Watches of the same kind share what it computes. */
 import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
 import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
-import { NotLoaded } from '../../../api/checked-view.ts'
+import { NotLoaded } from '../../../cluster/checked-view.ts'
 import type { Reading } from '../../shared/reading.ts'
 import type { Resource } from '../kinds/resource.ts'
 import { keyOf, namedBy } from '../objects/object.ts'
@@ -81,9 +81,10 @@ export class Look {
   }
 
   /** Resolves with the objects that the watch selects, and with all that it has chosen them from. */
-  async at(call: Call, { onlyName, has }: Selection): Promise<Seen> {
-    const all = await once(this.#scans, [call.resource, call.namespace, onlyName], () =>
-      scanAll(call, { ...everything, onlyName }, this.reading),
+  async at(call: Call, { onlyName, isVisible, audience, has }: Selection): Promise<Seen> {
+    // A scan subscribes to the jobs that it reads.
+    const all = await once(this.#scans, [call.resource, call.namespace, onlyName, audience], () =>
+      scanAll(call, { ...everything, onlyName, isVisible }, this.reading),
     )
     return { all, present: new Map(await this.reading.filter(all, ([, held]) => has(held))) }
   }
@@ -125,7 +126,7 @@ export class Look {
     const recent = resource.source === 'documents' ? { ...news, refresh: undefined } : news
     const due = await once(this.#due, [resource, namespace], () => this.#dueStems(call, recent))
     const stems = new Set([
-      ...due,
+      ...(await this.reading.filter(due, (stem) => selection.isVisible(parseKey(stem)))),
       ...known.unloaded.keys(),
       ...swept(known.byStem.terms(), sweptKnownMax, recent),
     ])

@@ -68,6 +68,8 @@ export interface Selection {
   readonly onlyName: string | undefined
   /** Whether the caller may see what has this name or stem. */
   isVisible(named: Named): boolean
+  /** Selections with the same audience have the same `isVisible`. */
+  readonly audience?: string | undefined
   /** Whether an object with this name may be selected. */
   mayHave(named: Named): boolean
   has(held: Held): boolean
@@ -91,6 +93,7 @@ export function selectionOf({ resource, namespace, name, query, request }: Call)
   return {
     onlyName: resource.isGlobal || namespace !== undefined ? (name ?? selected) : undefined,
     isVisible,
+    audience: caller.folders?.join(),
     mayHave,
     has: ({ object }) => mayHave(namedBy(object)) && byLabels(object) && byFields(object),
   }

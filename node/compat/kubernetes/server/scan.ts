@@ -1,6 +1,6 @@
 /** Computes the objects of a kind in the order of their keys, stem by stem and in slices. */
 
-import { NotLoaded, scopesOfJobs } from '../../../api/checked-view.ts'
+import { NotLoaded, scopesOfJobs } from '../../../cluster/checked-view.ts'
 import type { Reading } from '../../shared/reading.ts'
 import type { Held } from '../kinds/resource.ts'
 import { keyOf, type Named, namedBy } from '../objects/object.ts'

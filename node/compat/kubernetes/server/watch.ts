@@ -6,9 +6,9 @@
 
 import type { ServerResponse } from 'node:http'
 import type { Stamp } from '../../../../protocol/base/id.ts'
-import { changeMarkOf, isNotReady } from '../../../api/checked-view.ts'
 import { Controller, type Result } from '../../../base/controller/controller.ts'
 import { restMs } from '../../../base/rest.ts'
+import { changeMarkOf, isNotReady } from '../../../cluster/checked-view.ts'
 import { isEqual } from '../../shared/json.ts'
 import { Unconverted } from '../custom/conversion.ts'
 import type { Held } from '../kinds/resource.ts'

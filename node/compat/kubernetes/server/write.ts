@@ -1,8 +1,8 @@
 /** Creates, replaces and patches objects. All of that ends in `save`, which decides by one state what is written. */
 
 import { randomInt } from 'node:crypto'
-import { checkedView } from '../../../api/checked-view.ts'
 import { Slices } from '../../../base/slices.ts'
+import { checkedView } from '../../../cluster/checked-view.ts'
 import type { Json } from '../../shared/json.ts'
 import { planWrite, writtenPartOf } from '../kinds/deletion.ts'
 import type { Held } from '../kinds/resource.ts'

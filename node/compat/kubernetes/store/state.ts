@@ -16,7 +16,7 @@ import { folderOf } from '../../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { NodeBody } from '../../../../protocol/records/node.ts'
 import type { Backend } from '../../../api/backend.ts'
-import { checkedView, requireLoaded, scopesOfJobs } from '../../../api/checked-view.ts'
+import { checkedView, requireLoaded, scopesOfJobs } from '../../../cluster/checked-view.ts'
 import { isEqual } from '../../shared/json.ts'
 import type { KubeObject } from '../objects/object.ts'
 import type { Wish } from '../rbac/rules.ts'
@@ -30,7 +30,7 @@ export type Served = readonly Wish[] | ((state: State) => readonly Wish[])
 
 export class State {
   readonly backend: Backend
-  /** A read of allocations may throw `NotLoaded`. See api/checked-view.ts. */
+  /** A read of allocations may throw `NotLoaded`. See cluster/checked-view.ts. */
   readonly view: ClusterView
   readonly now: Millis
   readonly documents: Documents

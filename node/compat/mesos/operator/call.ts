@@ -1,7 +1,7 @@
 /** A request of an operator. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { callerOf } from '../../../api/auth/caller.ts'
-import { checkedView } from '../../../api/checked-view.ts'
+import { checkedView } from '../../../cluster/checked-view.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { CallerView } from '../../shared/caller-view.ts'
 

@@ -1,6 +1,6 @@
 /** What a master and its agents answer to GET. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { whenLoaded } from '../../../api/checked-view.ts'
+import { whenLoaded } from '../../../cluster/checked-view.ts'
 import type { Agent } from '../../shared/agent.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'
 import { Refusal } from '../../shared/refusal.ts'

@@ -2,7 +2,7 @@
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { operationsIn, uuidOfOperation } from '../../../../protocol/frameworks/operations.ts'
-import { whenLoaded } from '../../../api/checked-view.ts'
+import { whenLoaded } from '../../../cluster/checked-view.ts'
 import type { Agent } from '../../shared/agent.ts'
 import type { CallerView } from '../../shared/caller-view.ts'
 import { mesosVersion } from '../../shared/mesos/version.ts'

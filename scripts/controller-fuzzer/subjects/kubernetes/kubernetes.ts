@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { Backend } from '../../../../node/api/backend.ts'
-import { isNotReady } from '../../../../node/api/checked-view.ts'
+import { isNotReady } from '../../../../node/cluster/checked-view.ts'
 import { kubernetesControllers } from '../../../../node/compat/kubernetes/controllers/controllers.ts'
 import {
   planDeletion,

@@ -6,8 +6,8 @@ import { remembered } from '../../protocol/base/remembered.ts'
 import type { Scope } from '../../protocol/contract/shards.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { byService } from '../../protocol/views/service.ts'
-import type { Folders, Interest, Interests } from '../cluster/interests.ts'
 import { RequestProblem } from '../http/problem.ts'
+import type { Folders, Interest, Interests } from './interests.ts'
 
 export interface ViewSource {
   view(): ClusterView
