@@ -105,7 +105,7 @@ signatures: a node with --image-keys gets images that cosign has signed in both 
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
   some try what cannot work, and both sides have to say why. A lost cluster is restored from its backup, and a spot
   machine drains. It needs root, curl and nft.
-catching-up: a node joins 10,000 jobs. It fails unless it reaches services by name before it has all jobs, or if DNS
+catching-up: a node joins 10,000 jobs. It fails unless it reaches services by name before it has half of them, or if DNS
   denies one. It needs root and python3.
 mesh: two public nodes and two behind NAT switch the mesh on, and keep connections open through restarts, outages and
   lost relays, also with random ports and without UDP. PostgreSQL and Kafka run across the NATs. Then throughput and

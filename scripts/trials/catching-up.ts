@@ -33,7 +33,8 @@ export async function tryCatchingUp(): Promise<boolean> {
     )
     await untilPrecisely(async () => (await known()) === jobs, 'it has all jobs', boundMs, 200)
     process.stdout.write(`all ${jobs} jobs are known after ${seconds()} s\n`)
-    return had < jobs
+    // Without the DHT they are reached too, shortly before the last jobs arrive.
+    return had < jobs / 2
   } finally {
     await cluster.stop()
   }
