@@ -231,6 +231,7 @@ export class MemberCore implements Core {
       case 'task-exited':
       case 'check-reported':
       case 'task-examined':
+      case 'handoff-ended':
       case 'volumes-sent':
       case 'files-fetched':
       case 'volume-copied':

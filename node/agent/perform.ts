@@ -54,7 +54,7 @@ import {
 } from '../tasks/runtime/environment.ts'
 import type { Guards } from '../tasks/runtime/guard/guards.ts'
 import type { CheckMonitor } from '../tasks/runtime/health.ts'
-import { startTask, stopTask } from '../tasks/runtime/hooks.ts'
+import { runHandoff, startTask, stopTask } from '../tasks/runtime/hooks.ts'
 import type { PortTable } from '../tasks/runtime/ports.ts'
 import { type Runtime, RuntimeFailure, type TaskRef, taskKey } from '../tasks/runtime/runtime.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
@@ -70,7 +70,7 @@ import type { Providers } from './providers.ts'
 export interface World {
   readonly store: Pick<Store, 'write'>
   readonly network: Pick<Network, 'send' | 'publish' | 'keepLinks' | 'knock'>
-  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove' | 'exec'> &
+  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove' | 'exec' | 'environment'> &
     Partial<Pick<Runtimes, 'engine'>>
   readonly ports: Pick<PortTable, 'reserve' | 'release'>
   readonly checks: Pick<CheckMonitor, 'watch' | 'unwatch'>
@@ -214,6 +214,8 @@ export class Performer {
         return this.#answer(effect.id, () => this.#startTask(effect))
       case 'stop-task':
         return this.#answer(effect.id, () => this.#trackStop(effect))
+      case 'run-handoff':
+        return this.#answer(effect.id, () => runHandoff(runtimes, effect))
       case 'extend-lease':
         return this.#try(this.#world.guards.extend(effect.allocation, effect.until))
       case 'watch-checks':

@@ -15,6 +15,7 @@ import {
 import { shownAllocation } from '../../protocol/contract/shown.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { conditionsSchema } from '../../protocol/records/condition.ts'
+import { handoffSchema } from '../../protocol/records/handoff.ts'
 import { roleSchema } from '../../protocol/records/job/role.ts'
 import { channelProtocol } from '../http/channels.ts'
 import { folder } from '../http/folder-parameter.ts'
@@ -102,6 +103,8 @@ export const allocationShape = objectShape('Allocation', {
   trouble: optional(anyText),
   /** What runs before or after its main tasks: `init: migrate runs`. */
   stage: optional(anyText),
+  /** Set while a planned stop waits for the task's `handoff` command. */
+  handoff: optional(handoffSchema),
 })
 
 export type Allocation = ReturnType<typeof shownAllocation>

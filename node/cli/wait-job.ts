@@ -2,13 +2,16 @@
  * `--wait` for a job: waits until the wanted version of a service has proved itself, or until a batch has ended.
  * Meanwhile it shows what it waits for.
  */
+
 import { answeredReason } from '../../protocol/records/cause.ts'
+import { handoffTaskOf } from '../../protocol/records/handoff.ts'
 import { minHealthyMs } from '../../protocol/records/job/update.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job, Why } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { Downloads } from './downloads.ts'
+import { handoffAmong, surplusOf } from './handoff.ts'
 import { jobPath } from './names.ts'
 import { defaultTimeoutMs, waitFor } from './wait.ts'
 
@@ -61,6 +64,11 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     const allocations = await client.list<Allocation>(`${jobPath(id)}/allocations`)
     const failure = anyVersion ? undefined : rolloutFailure(job)
     if (failure !== undefined) throw failure
+    const handoff = handoffAmong(allocations)
+    if (handoffAmong(surplusOf(job.count, allocations))?.state === 'refused')
+      throw new CommandFailure(`${id} cannot be scaled to ${job.count}: ${handoff!.text}`, [
+        'the handoff is retried until you raise the count again',
+      ])
     const lacksRequired =
       isRequired !== undefined &&
       !allocations.some((each) => each.state === 'running' && each.proven && isRequired(each))
@@ -74,6 +82,7 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     trouble = isDone
       ? undefined
       : (troubleOf(awaited) ??
+        handoff?.text ??
         longerProofOf(job, awaited) ??
         (await downloads.look(job, awaited)) ??
         (await hindrance.look()))
@@ -189,7 +198,9 @@ function isUp(job: Job, all: readonly Allocation[], proven: number, passedMs: nu
   const isEarly = job.type === 'system' && passedMs < systemMs
   const wanted = isEarly ? Math.max(1, job.count) : job.count
   const isChanging = all.some(({ state }) => ['pending', 'starting', 'stopping'].includes(state))
-  return job.waiting === 0 && proven >= wanted && !isChanging
+  const isHandingOff =
+    handoffTaskOf(job.spec) && (handoffAmong(all) ?? surplusOf(job.count, all)[0])
+  return job.waiting === 0 && proven >= wanted && !isChanging && !isHandingOff
 }
 
 /** It is no success if a system job runs nowhere because the nodes forbid it. */

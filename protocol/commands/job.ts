@@ -43,6 +43,7 @@ import {
   refusal,
   type Write,
 } from './command.ts'
+import { handoffProblem } from './handoff.ts'
 import { inheritedHash } from './inherited-hash.ts'
 import { nodePortIssues } from './node-ports.ts'
 import { beyondLimits } from './quota.ts'
@@ -67,6 +68,7 @@ function submit(command: CommandOf<'submit-job'>, facts: Facts): Outcome {
   const problem =
     modeProblem(command.mode, spec, job) ??
     mismatch(spec.id, command.ifMatch, job, facts) ??
+    (job && handoffProblem(job, spec, facts)) ??
     (job !== undefined && isSameJob(job, spec) ? undefined : presentProblem(spec, facts))
   if (problem !== undefined) return { problem }
   const cycle = cycleOf(spec, (id) => specOf(facts.job(id)))
@@ -285,6 +287,8 @@ function scale(command: CommandOf<'scale-job'>, facts: Facts): Outcome {
   if (job.scaling !== undefined) return { problem: refusal('invalid', scalesItself(job.id)) }
   if (job.spec.fixedCount !== undefined)
     return { problem: refusal('invalid', `${job.id} cannot be scaled: ${job.spec.fixedCount}`) }
+  const unsafe = handoffProblem(job, { ...job.spec, count }, facts)
+  if (unsafe !== undefined) return { problem: unsafe }
   return {
     writes: [{ key: kinds.count.key(job.id), body: { count } }],
     notifications: [jobChanged(job.id, 'scaled', facts)],

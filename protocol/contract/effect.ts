@@ -37,6 +37,7 @@ export type Effect =
   | { readonly type: 'release-ports'; readonly allocation: AllocationId }
   | StartTask
   | StopTask
+  | RunHandoff
   /**
    * Tasks of this allocation that have a guard may run until then, by the driver's monotonic clock. The guard is not
    * this agent, and kills them if it hears nothing of a later time.
@@ -194,6 +195,15 @@ export interface StopTask {
   readonly graceMs: Millis
   /** After the delay the driver waits for open requests, for another `graceMs` at most. */
   readonly drains?: true
+}
+
+/** Runs the task's `handoff` command once. The answer is `handoff-ended`. */
+export interface RunHandoff {
+  readonly type: 'run-handoff'
+  readonly id: EffectId
+  readonly allocation: AllocationId
+  readonly task: TaskSpec
+  readonly args: readonly string[]
 }
 
 /**

@@ -96,6 +96,13 @@ export type Event =
       readonly exitCode: number | null
       readonly reason: Reason
     }
+  | {
+      readonly type: 'handoff-ended'
+      readonly id: EffectId
+      readonly exitCode: number | null
+      /** The last line, without the value of any secret. */
+      readonly output: string
+    }
   /** `passing` is null while the check has not passed yet and its failures do not count. */
   | {
       readonly type: 'check-reported'

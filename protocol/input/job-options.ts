@@ -86,7 +86,7 @@ function inLongForm(options: object): object {
 }
 
 /** The path of an argument of a command. */
-const commandField = /\.(command|args|entrypoint|afterStart|beforeStop|snapshot)\[[0-9]+\]$/
+const commandField = /\.(command|args|entrypoint|afterStart|beforeStop|handoff|snapshot)\[[0-9]+\]$/
 
 function scopeOf(values: ReadonlyMap<string, OptionValue>, issues: Issue[]): Scope {
   let length = 0

@@ -28,6 +28,7 @@ import {
 } from '../base/schema.ts'
 import { type Cause, causeSchema, readReason } from './cause.ts'
 import { type Condition, conditionsSchema, disablingCondition } from './condition.ts'
+import { describeHandoff, type Handoff, handoffSchema } from './handoff.ts'
 import { hostPorts } from './host-ports.ts'
 import { type Images, imagesSchema } from './job/images.ts'
 import {
@@ -146,6 +147,8 @@ export interface AllocationBody {
   readonly nodeLosses?: readonly Stamp[]
   /** When it was last started again after it had died while its agent was away. Older agents do not write this. */
   readonly revivedStamp?: Stamp
+  /** Set while a planned stop waits for the task's `handoff` command. */
+  readonly handoff?: Handoff
 }
 
 export const nodeLossesMax = 8
@@ -251,12 +254,14 @@ export function hasDoneItsWork({ state, exitCode, reason }: TaskStatus): boolean
   return state === 'exited' && exitCode === 0 && reason === null
 }
 
-/** What runs before or after the main tasks, for a person: `init: migrate runs`. Undefined if nothing does. */
+/** What runs besides the main tasks, for a person: `init: migrate runs`, or a handoff. Undefined if nothing does. */
 export function stageOf({
   state,
   tasks,
-}: Pick<AllocationBody, 'state' | 'tasks'>): string | undefined {
+  handoff,
+}: Pick<AllocationBody, 'state' | 'tasks' | 'handoff'>): string | undefined {
   if (isEnded(state)) return undefined
+  if (handoff !== undefined) return describeHandoff(handoff)
   const mayRun = (task: TaskStatus) => task.state === 'starting' || task.state === 'running'
   const task = tasks.find((each) => !isBeside(each) && mayRun(each))
   return task && `${task.role}: ${task.name} runs`
@@ -333,6 +338,7 @@ const allocationFields: Schema<AllocationBody> = object(
     failures: natural,
     tries: optional(natural),
     revivedStamp: optional(natural),
+    handoff: optional(handoffSchema),
     nodeLosses: optional(list(natural, nodeLossesMax)),
   },
   open,

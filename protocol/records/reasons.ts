@@ -165,6 +165,7 @@ export const waitCodes = {
   'backing-off': code('The instance has failed, and is tried again after a delay.'),
   placing: code('A node is being asked to run the instance.'),
   stopping: code('An earlier allocation of the instance is still stopping.'),
+  handoff: code('A planned stop waits for the `handoff` command of the instance.'),
   queued: code('As many instances run as `batch.parallelism` allows.'),
   finishing: code('The batch instance finishes its work before it leaves a draining node.'),
   'batch-ended': code('The batch job ended before the instance started.'),

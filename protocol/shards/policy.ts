@@ -1,9 +1,11 @@
 /** Decides which allocations are sharded. Those that a node outside the job needs for a decision stay on all nodes. */
+
 import type { Config } from '../base/config.ts'
 import type { Job } from '../placement/job/job.ts'
 import { isStrict } from '../placement/job/strict.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { AllocationBody } from '../records/allocation.ts'
+import { handoffTaskOf } from '../records/handoff.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { fixedPorts, slotResources, stablePortNames } from '../records/job/job.ts'
 import type { Resources } from '../records/job/resources.ts'
@@ -26,6 +28,8 @@ export function concernsPolicy(key: string): boolean {
 export function canShardJob({ id, spec }: Job, placement: Placement, config: Config): boolean {
   // A finished batch slot, a lease and the use of a volume must outlive all holders.
   if (spec.type !== 'service' || isStrict(spec) || spec.volumes?.length) return false
+  // The host of an instance that is removed waits for the higher ones.
+  if (handoffTaskOf(spec) !== undefined) return false
   // Capacity reports have neither ports nor devices.
   if (fixedPorts(spec).length + stablePortNames(spec).length > 0) return false
   if (hasDevices(slotResources(spec))) return false

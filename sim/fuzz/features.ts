@@ -142,6 +142,17 @@ export function sharedVolumes(dice: Dice): object[] {
   return [...changing(dice, 'sharing', job), { load: 'volume-commands', at: '20s', ...operator }]
 }
 
+export function handoffs(dice: Dice): object[] {
+  const job = {
+    count: '2..4',
+    cpu: '20..80',
+    handoff: seconds(dice, 0, 8),
+    fields: { update: update(dice, { order: 'stop-first' }) },
+    ...oneOf<object>(dice, {}, { singleton: true }),
+  }
+  return changing(dice, 'handoffs', job, { submit: 0, scale: 3, edit: 1, delete: 0 })
+}
+
 export const features = {
   services: (dice) => ({
     workload: [

@@ -12,6 +12,7 @@ import {
   type Dice,
   type FeatureName,
   features,
+  handoffs,
   heldUpdates,
   machineCpu,
   type Part,
@@ -108,6 +109,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
             ...drawFullState(seed, members),
             ...drawHolds(seed, members),
             ...drawSharing(seed, members),
+            ...drawHandoffs(seed, members),
           ]),
       ...drawRouting(seed),
     ],
@@ -181,6 +183,12 @@ function drawHolds(seed: number, members: number): object[] {
 function drawSharing(seed: number, members: number): object[] {
   const random = new Random(seed ^ 0x73686172)
   return random.chance(1, 6) ? sharedVolumes({ random, members, folder: () => ({}) }) : []
+}
+
+/** One run in eight also has services with a `handoff` command, by its own random numbers. */
+function drawHandoffs(seed: number, members: number): object[] {
+  const random = new Random(seed ^ 0x68616e64)
+  return random.chance(1, 8) ? handoffs({ random, members, folder: () => ({}) }) : []
 }
 
 /**

@@ -103,6 +103,8 @@ export class Performer {
         return runtime.start(effect)
       case 'stop-task':
         return runtime.stop(effect)
+      case 'run-handoff':
+        return runtime.runHandoff(effect)
       case 'extend-lease':
         return runtime.guards.extend(effect.allocation, effect.until)
       case 'watch-checks':

@@ -6,10 +6,16 @@
  *
  * Not modelled: the load that tasks put on the machine, memory that runs out, and health checks that fail.
  */
+
 import type { AllocationId } from '../../protocol/base/id.ts'
 import { sortedValues } from '../../protocol/base/order.ts'
 import type { Random } from '../../protocol/base/random.ts'
-import type { StartTask, StopTask, WatchChecks } from '../../protocol/contract/effect.ts'
+import type {
+  RunHandoff,
+  StartTask,
+  StopTask,
+  WatchChecks,
+} from '../../protocol/contract/effect.ts'
 import type { Event, ObservedTask } from '../../protocol/contract/event.ts'
 import { sharedGpuKey } from '../../protocol/records/job/device-amounts.ts'
 import {
@@ -25,6 +31,7 @@ import type { Reason } from '../../protocol/records/reasons.ts'
 import { containerStart, containerStop, processStart, processStop } from '../base/measured.ts'
 import { Delay } from '../base/quantile.ts'
 import { Guards } from './guards.ts'
+import { HandoffCommands } from './handoff-commands.ts'
 import { Images } from './images.ts'
 import { HostPorts } from './ports.ts'
 import { healthyAfterUs, ignoresStop, lifetimeUs } from './task-life.ts'
@@ -73,6 +80,7 @@ const delays = {
 }
 /** The first health check runs so long after the agent asks for it, as in node/tasks/runtime/health.ts. */
 const firstCheckUs = 50_000
+const handoffUs = 300_000
 const killed = 137
 const terminated = 143
 const million = 1_000_000
@@ -82,6 +90,7 @@ const oneDayUs = 86_400 * million
 export class TaskRuntime {
   readonly ports = new HostPorts()
   readonly images = new Images()
+  readonly handoffs = new HandoffCommands()
   readonly guards: Guards
   readonly volumes: VolumeDisk
   readonly volumeCopies: VolumeCopies
@@ -160,6 +169,16 @@ export class TaskRuntime {
     })
   }
 
+  runHandoff(effect: RunHandoff): void {
+    const { id, allocation, task } = effect
+    const { life, nowUs } = this.#machine
+    const isRunning = this.#running.has(keyOf(allocation, task.name))
+    const answer: Event = isRunning
+      ? { type: 'handoff-ended', id, exitCode: this.handoffs.run(effect, nowUs), output: '' }
+      : failure(id, true)
+    this.#later(handoffUs, () => this.#machine.tell(life, answer))
+  }
+
   /** Adds a task that has already run for a while. */
   restore(effect: Omit<StartTask, 'type' | 'id'>, earlier: EarlierStart): void {
     const { allocation, ports, task } = effect
@@ -193,6 +212,7 @@ export class TaskRuntime {
     for (const [key, task] of this.#ended)
       if (task.allocation === allocation) this.#ended.delete(key)
     this.ports.release(allocation)
+    this.handoffs.latest.delete(allocation)
   }
 
   running(): RunningTask[] {

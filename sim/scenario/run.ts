@@ -5,6 +5,7 @@
  * A run goes in short steps, so that the caller can show its progress and react to keys in between. The length of the
  * steps does not change what happens.
  */
+
 import { Random } from '../../protocol/base/random.ts'
 import { add, type Resources } from '../../protocol/records/job/resources.ts'
 import { durationUs, sharePpm } from '../base/quantity.ts'
@@ -19,6 +20,7 @@ import {
 } from '../checker/convergence.ts'
 import { ConversionChecker } from '../checker/conversions.ts'
 import { lostWrites } from '../checker/durability.ts'
+import { HandoffChecker } from '../checker/handoffs.ts'
 import { MeshChecker } from '../checker/mesh.ts'
 import { MinHealthyChecker } from '../checker/min-healthy.ts'
 import { QuotaChecker } from '../checker/quotas.ts'
@@ -145,6 +147,8 @@ export class Run {
     if (this.mesh !== undefined) simulator.taskWatchers.push(this.mesh)
     if (promises.includes('S5') || workload.some((load) => 'singleton' in load || 'onLost' in load))
       simulator.taskWatchers.push(new ConversionChecker(violations))
+    if (workload.some((load) => 'handoff' in load))
+      simulator.taskWatchers.push(new HandoffChecker(violations))
   }
 
   /** Runs the scenario and yields after each step. */

@@ -74,6 +74,8 @@ const sizeFields = {
   minHealthy: optional(text({ max: 4, pattern: /^(100|[1-9]?[0-9])%$/, hint: 'must be a share' })),
   /** The tasks have this `stopGrace`, and take all of it to stop. */
   stopGrace: optional(duration),
+  /** The tasks have a `handoff` command, which succeeds so long after its first run. */
+  handoff: optional(duration),
   /** The tasks ask for addresses of their own, which they get while the mesh is on. */
   ownAddress: optional(boolean()),
   /** The slots of the jobs are strict: see `singleton` in a job. */

@@ -33,6 +33,7 @@ export type Sizes = Pick<
   | 'priority'
   | 'minHealthy'
   | 'stopGrace'
+  | 'handoff'
   | 'folder'
   | 'takesMachineDown'
   | 'setting'
@@ -90,6 +91,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
       ...drawDevices(sizes, random),
     },
     ...(sizes.setting && { files: [fileWith(sizes.setting)] }),
+    ...(sizes.handoff && { handoff: ['wait', String(durationUs(sizes.handoff) / 1000)] }),
     ports: hasPort ? [{ name: 'http' }] : [],
   }
   const constraints = sizes.constraints.map((each) => ({ ...each, operator: '=' }))

@@ -154,7 +154,7 @@ interface Condition {
 }
 
 function conditionOf(allocation: Allocation, isBatch: boolean): Condition {
-  const { state, healthy, comingUp, trouble, stage } = allocation
+  const { state, healthy, comingUp, trouble, stage, handoff } = allocation
   const reason = allocation.cause?.message ?? allocation.reason
   // Many programs need a while before they answer their checks.
   if (comingUp && trouble !== undefined)
@@ -170,6 +170,8 @@ function conditionOf(allocation: Allocation, isBatch: boolean): Condition {
       return { state: 'gone', text: stage ?? 'stopping' }
     case 'running':
       if (trouble !== undefined) return { state: 'failing', text: trouble }
+      if (handoff)
+        return { state: handoff.state === 'refused' ? 'failing' : 'working', text: stage! }
       if (isBatch) return { state: 'working', text: '' }
       return healthy
         ? { state: 'healthy', text: '' }

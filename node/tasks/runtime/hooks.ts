@@ -1,6 +1,10 @@
 /** Starts and stops a task, with the commands that run beside it after its start and before its stop signal. */
+
 import type { Millis } from '../../../protocol/base/id.ts'
+import type { RunHandoff } from '../../../protocol/contract/effect.ts'
+import type { Event } from '../../../protocol/contract/event.ts'
 import { timerMaxMs } from '../../base/timer.ts'
+import { shownResult } from './health.ts'
 import {
   type Runtime,
   RuntimeFailure,
@@ -9,11 +13,13 @@ import {
   type TaskStart,
   type TaskStarted,
 } from './runtime.ts'
+import { secretNamesOf, secretVariablesOf } from './secret-variables.ts'
 
 type Runtimes = Pick<Runtime, 'start' | 'exec' | 'stop'>
 
 /** Such a command often waits until a database is up. */
 const afterStartMs = 5 * 60_000
+const handoffMs = 5 * 60_000
 /** A task gets this long after its stop signal even if the command has used up all of its time. */
 const lastGraceMs = 2000
 
@@ -29,6 +35,18 @@ export async function startTask(runtimes: Runtimes, task: TaskStart): Promise<Ta
   await runtimes.stop(task, lastGraceMs)
   const message = `afterStart command failed: ${output.trim().split('\n').at(-1) || exitCode}`
   throw new RuntimeFailure('start-failed', message, true)
+}
+
+export async function runHandoff(
+  runtimes: Pick<Runtime, 'exec' | 'environment'>,
+  { id, allocation, task, args }: RunHandoff,
+): Promise<Event> {
+  const ref = { allocation, task: task.name }
+  const { exitCode, output } = await runtimes.exec(ref, [...task.handoff!, ...args], handoffMs)
+  const secretVariables = [...secretVariablesOf(task), ...secretNamesOf(task)]
+  const result = { passing: exitCode === 0, output: output.trim().split('\n').at(-1)! }
+  const shown = await shownResult({ ref, secretVariables }, result, runtimes)
+  return { type: 'handoff-ended', id, exitCode, output: shown }
 }
 
 /** The time of the command is taken from the grace. The task is stopped however the command ends. */

@@ -5,13 +5,16 @@
  * An allocation goes on until it has a planned end. It ends when it is certain that none of its tasks runs, and not
  * before, because its resources count as taken until then. That is what keeps a node within its capacity.
  */
+
 import { earliest } from '../../base/deadline.ts'
 import { type EffectId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
+import { isSameContent, type Value } from '../../base/value.ts'
 import type { GivenValues } from '../../contract/effect.ts'
 import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { withReason } from '../../records/cause.ts'
+import type { Handoff } from '../../records/handoff.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { Reservation } from '../../records/job/reservation.ts'
 import { add, subtract } from '../../records/job/resources.ts'
@@ -166,6 +169,12 @@ export class AllocationRunner implements Owner {
   keep(reservation: Reservation): void {
     const own = subtract(this.#body.resources, this.#body.reservation!)
     this.#change({ reservation, resources: add(own, reservation) })
+  }
+
+  setHandoff(handoff: Handoff | undefined): void {
+    if (isSameContent((handoff ?? null) as Value, (this.#body.handoff ?? null) as Value)) return
+    const { handoff: _, ...body } = this.#body
+    this.#body = handoff === undefined ? body : { ...body, handoff }
   }
 
   /** The driver may have dropped requests to watch the checks, while the disk refused writes. */

@@ -138,8 +138,10 @@ export class Host {
   onStopRequest(request: StopRequest, now: Millis, out: EffectSink): void {
     const runner = this.allocations.roster.get(request.allocation)
     if (isOutdated(request, runner?.body, this.#inventory)) return
-    runner?.stop({ state: 'complete', reason: readReason('stop', request) }, now)
-    if (request.isKill) runner?.kill()
+    if (runner !== undefined && !this.allocations.handoffs.delaysRestart(runner, request, now)) {
+      runner.stop({ state: 'complete', reason: readReason('stop', request) }, now)
+      if (request.isKill) runner.kill()
+    }
     this.allocations.touch(request.allocation)
     this.#settle(now, out)
   }

@@ -43,6 +43,7 @@ import { type NewSlot, newAllocation } from './admission.ts'
 import { AllocationRunner } from './allocation-runner.ts'
 import { EarlierEnds } from './earlier-ends.ts'
 import { byAllocation, nothingFound } from './found-tasks.ts'
+import { Handoffs } from './handoffs.ts'
 import { renewLease, reviewLease } from './leased-tasks.ts'
 import { OwnAddresses } from './mesh-addresses.ts'
 import { OwnRecords } from './own-records.ts'
@@ -75,6 +76,7 @@ export class OwnAllocations {
   readonly records: OwnRecords
   readonly volumes: OwnVolumes
   readonly addresses: OwnAddresses
+  readonly handoffs: Handoffs
   readonly #init: OwnAllocationsInit
   readonly #claims: SlotClaims
   readonly #earlierEnds: EarlierEnds
@@ -90,6 +92,7 @@ export class OwnAllocations {
   constructor(init: OwnAllocationsInit) {
     this.#init = init
     this.#claims = new SlotClaims(init)
+    this.handoffs = new Handoffs(init)
     this.#earlierEnds = new EarlierEnds(init)
     this.records = new OwnRecords(init.context)
     this.volumes = new OwnVolumes(
@@ -227,7 +230,12 @@ export class OwnAllocations {
           runner.onTaskStopped(event.id, event.exitCode, now),
         )
       case 'effect-failed':
-        return this.#answer(event.id, (runner) => runner.onEffectFailed(event, now))
+        return this.#answer(event.id, (runner) => {
+          const result = { id: event.id, exitCode: null, output: event.detail }
+          if (!this.handoffs.onResult(runner, result, now)) runner.onEffectFailed(event, now)
+        })
+      case 'handoff-ended':
+        return this.#answer(event.id, (runner) => this.handoffs.onResult(runner, event, now))
       case 'task-exited': {
         const { allocation, task, exitCode, reason } = event
         return this.#tell(allocation, (runner) => runner.onTaskExited(task, exitCode, reason, now))
@@ -330,7 +338,9 @@ export class OwnAllocations {
     this.#holdWhileCatchingUp(runner, now)
     this.#holdIfQuarantined(runner, now)
     this.#holdIfNotDurable(runner, now)
-    runner.advance({ ...this.#step(id, now, out), lease })
+    const step = { ...this.#step(id, now, out), lease }
+    runner.advance(step)
+    const handoffAt = this.handoffs.review(runner, step)
     runner.noteRevival(() => revivalStamp(this.#init, now))
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
     this.records.write(this.#beginRequests.toldOf(runner.body), out, runner.hasService)
@@ -342,7 +352,7 @@ export class OwnAllocations {
       this.records.writeAgain(runner.body)
     if (isWaiting && !runner.isStopping && !isIsolated) this.#askWitness(runner, now, out)
     const lookAt = lease && renewLease(this.#init.leases, runner, lease, now, out)
-    const deadline = earliest(runner.deadline(now), lookAt)
+    const deadline = earliest(runner.deadline(now), lookAt, handoffAt)
     if (deadline !== undefined) this.#deadlines.setEarliest(id, deadline)
     if (runner.hasEnded) this.#remove(runner, now, out)
   }
@@ -417,6 +427,7 @@ export class OwnAllocations {
     this.#beginRequests.forget(body.id)
     this.#init.leases.forget(body.id)
     this.#claims.forget(body.id)
+    this.handoffs.forget(body.id)
     this.pinned.drop(body.id)
     for (const other of this.roster.remove(runner)) this.touch(other.body.id)
     this.#init.hooks.ended(body, now)
@@ -430,7 +441,8 @@ export class OwnAllocations {
     const ours = this.roster.ofSlot(body.job, body.slot).map((other) => other.body)
     const judgeAgainAt = (at: Millis): void => this.#deadlines.setEarliest(body.id, at)
     const lost = this.roster.review(runner) ?? this.volumes.stopReason(body)
-    const reason = this.#claims.stopReason(runner, ours, { now, judgeAgainAt }) ?? lost
+    const own = { body, mayRun: runner.mayRun, isHandingOff: this.handoffs.delaysRemoval(runner) }
+    const reason = this.#claims.stopReason(own, ours, { now, judgeAgainAt }) ?? lost
     if (reason !== undefined) runner.stop({ state: 'complete', reason }, now)
   }
 

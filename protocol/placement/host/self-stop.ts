@@ -22,6 +22,8 @@ export interface SlotFacts {
   readonly job: Job | undefined
   /** True if the job was deleted, or if nobody has told us about it for too long. */
   readonly isJobGone: boolean
+  /** True while a scale-down waits for the handoff of the instance. */
+  readonly isHandingOff?: boolean
   /** Why a system job may not run on this node. Undefined when it may. */
   readonly ineligible: Reason | undefined
   /** True if it is this node's turn to replace its outdated allocation of a system job. */
@@ -53,7 +55,7 @@ export function stopReason(body: AllocationBody, facts: SlotFacts): Reason | und
   if (job === undefined) return undefined
   if (facts.noRestart !== undefined) return facts.noRestart
   if (job.spec.type === 'system') return systemStopReason(body, job, facts)
-  if (body.slot >= job.count) return scaledReason(job.count)
+  if (body.slot >= job.count && !facts.isHandingOff) return scaledReason(job.count)
   if (facts.batchEnd !== undefined) return facts.batchEnd
   if (facts.drainedFrom !== undefined) return drainDeadlineReason(facts.drainedFrom)
   const { winner, begunElsewhere: begun } = facts

@@ -42,6 +42,10 @@ export interface SlotClaimsInit extends RivalSources {
   }
 }
 
+interface Claimant extends Pick<AllocationRunner, 'body' | 'mayRun'> {
+  readonly isHandingOff: boolean
+}
+
 export class SlotClaims {
   readonly #init: SlotClaimsInit
   /**
@@ -80,7 +84,7 @@ export class SlotClaims {
    * Returns why the allocation has to stop, or undefined when it goes on. `ours` are all of this member in its slot.
    */
   stopReason(
-    { body, mayRun }: Pick<AllocationRunner, 'body' | 'mayRun'>,
+    { body, mayRun, isHandingOff }: Claimant,
     ours: readonly AllocationBody[],
     judgement: Judgement,
   ): Reason | undefined {
@@ -98,6 +102,7 @@ export class SlotClaims {
     const winner = hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined
     const reason = stopReason(body, {
       job,
+      isHandingOff,
       isJobGone: this.#unknownJobs.isGone(body.job, judgement),
       ineligible: isSystem ? hooks.ineligible(job.spec, now) : undefined,
       winner: this.#settled(winner, body, judgement),

@@ -9,6 +9,7 @@ import { limits } from '../../base/limits.ts'
 import type { WhyCandidate, WhySlot, WhyView } from '../../contract/view.ts'
 import { isLive, stageOf, troubleOf, unfinishedTasks } from '../../records/allocation.ts'
 import { readReason } from '../../records/cause.ts'
+import { describeHandoff } from '../../records/handoff.ts'
 import { hasOnlyRuns } from '../../records/job/job.ts'
 import { add } from '../../records/job/resources.ts'
 import type { Reason } from '../../records/reasons.ts'
@@ -342,6 +343,11 @@ function slotStatuses(facts: WhyFacts): SlotStatus[] {
   for (const [slot, holder] of holders)
     if (statuses[slot]?.state === 'waiting')
       set(slot, { member: holder.member, state: 'placed', ...whyPending(holder) })
+  for (const [slot, { member, body }] of holders) {
+    if (body.handoff === undefined || slot >= job.count) continue
+    const reason: Reason = { code: 'handoff', message: describeHandoff(body.handoff) }
+    set(slot, { member, state: 'placed', reason })
+  }
   for (const { slot } of plan.place) {
     const version = versionFor(slot, facts)
     const reason =

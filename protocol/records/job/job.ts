@@ -22,6 +22,7 @@ import {
   vouchable,
   withDefault,
 } from '../../base/schema.ts'
+import { checkHandoff } from '../handoff.ts'
 import { autoscaleSchema } from './autoscale.ts'
 import { batchSchema } from './batch.ts'
 import { affinitySchema, constraintSchema, spreadSchema } from './constraint.ts'
@@ -211,6 +212,7 @@ export const jobSchema = refine(
     const names = new Set(job.tasks.map((task) => task.name))
     if (names.size < job.tasks.length) complain(join(path, 'tasks'), 'must have different names')
     checkRoles(job, path, complain)
+    checkHandoff(job, join(path, 'tasks'), complain)
     checkUpdate(job, join(path, 'update'), complain)
     if (
       job.tasks.some(({ process }) => process?.ownAddress) &&

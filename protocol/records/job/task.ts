@@ -212,6 +212,12 @@ export const taskSchema = refine(
       optional(hook),
       ['nginx', '-s', 'quit'],
     ),
+    handoff: described(
+      'A command that must exit with 0 before a planned stop, while the task still serves. It gets the arguments ' +
+        '`restart`, `remove COUNT` or `cancel`, and is repeated until it succeeds. Exit code 3 refuses a scale-down.',
+      optional(hook),
+      ['sh', 'handoff.sh'],
+    ),
     startsFirst: described(
       'Starts a sidecar in list order among the `init` tasks. Later tasks and main tasks wait until it runs and ' +
         'passes its `startup` checks.',

@@ -1,0 +1,154 @@
+/** A planned stop waits for the task's handoff command. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { divergences } from '../../sim/checker/convergence.ts'
+import { HandoffChecker } from '../../sim/checker/handoffs.ts'
+import { Simulator } from '../../sim/simulator/simulator.ts'
+import { startWarm } from '../../sim/simulator/warm-start.ts'
+
+const handoff = suite('sim/handoff')
+const second = 1_000_000
+const volumes = [{ name: 'data', size: 100 }]
+const constraints = [{ attribute: 'node.name', operator: 'unique' }]
+
+class Cluster extends Simulator {
+  violations = []
+  /** Each run of the command and each stop, without repetitions. */
+  log = []
+
+  constructor(command, fields = {}) {
+    super({ seed: 1, members: 5, encode: true })
+    const note = (allocation, what) => {
+      const line = `${allocation.split('.')[1]} ${what}`
+      if (this.log.at(-1) !== line) this.log.push(line)
+    }
+    const onStopAsked = (_, { allocation }) => note(allocation, 'stop')
+    this.taskWatchers.push(new HandoffChecker(this.violations), { onStopAsked })
+    for (const { runtime } of this.machines) {
+      runtime.failedPpm = 0
+      const run = runtime.runHandoff.bind(runtime)
+      runtime.runHandoff = (effect) => {
+        note(effect.allocation, effect.args.join(' '))
+        run(effect)
+      }
+    }
+    this.task = { name: 'main', process: { command: ['x'] }, handoff: command }
+    startWarm(this)
+    assert.ok(this.submit(fields, 60).ok)
+    assert.equal(this.slots(), [0, 1, 2])
+  }
+
+  ask(command, seconds = 1) {
+    const replies = []
+    this.up()[0].request({ copies: null, ifMatch: null, ...command }, (it) => replies.push(it))
+    this.run(seconds * second)
+    return replies[0]
+  }
+
+  submit(fields, seconds) {
+    const spec = { id: 'db', count: 3, volumes, constraints, tasks: [this.task], ...fields }
+    return this.ask({ type: 'submit-job', spec, mode: 'upsert' }, seconds)
+  }
+
+  scale(count, seconds) {
+    return this.ask({ type: 'scale-job', job: 'db', count }, seconds)
+  }
+
+  slots() {
+    return this.machines.flatMap(({ runtime }) => runtime.running().map(({ slot }) => slot)).sort()
+  }
+
+  hostOf(slot) {
+    return this.machines.find(({ runtime }) => runtime.running().some((it) => it.slot === slot))
+  }
+
+  bodyOf(slot) {
+    const all = this.up()[0].core.view().allocations({ job: 'db' })
+    return all.findLast(({ body }) => body.slot === slot).body
+  }
+
+  assertLog(expected) {
+    assert.equal(this.log, expected)
+    assert.equal([...this.violations, ...divergences(this)], [])
+  }
+}
+
+for (const singleton of [false, true])
+  handoff(`a scale-down removes the highest instance first (singleton: ${singleton})`, () => {
+    const cluster = new Cluster(['wait', '60000'], { singleton })
+    cluster.scale(1, 55)
+    assert.equal(cluster.slots(), [0, 1, 2])
+    assert.ok(cluster.bodyOf(2).healthy)
+    assert.is(cluster.bodyOf(1).handoff.message, 'waiting for instance 2')
+    cluster.run(90 * second)
+    cluster.assertLog(['2 remove 1', '2 stop', '1 remove 1', '1 stop'])
+  })
+
+handoff('an update asks one instance after the other', () => {
+  const cluster = new Cluster(['wait', '20000'])
+  cluster.submit({ tasks: [{ ...cluster.task, revision: '2' }] }, 15)
+  assert.equal(cluster.log, ['0 restart'])
+  cluster.run(120 * second)
+  cluster.assertLog([0, 1, 2].flatMap((slot) => [`${slot} restart`, `${slot} stop`]))
+})
+
+handoff('an update that is taken back stops nothing', () => {
+  const cluster = new Cluster(['wait', '8000'])
+  cluster.submit({ tasks: [{ ...cluster.task, revision: '2' }] }, 7)
+  cluster.submit({}, 40)
+  cluster.assertLog(['0 restart'])
+  assert.is(cluster.bodyOf(0).handoff, undefined)
+})
+
+handoff('a refusal keeps the instance, and the old count cancels the removal', () => {
+  const cluster = new Cluster(['refuse'])
+  cluster.scale(2, 30)
+  assert.is(cluster.bodyOf(2).handoff.state, 'refused')
+  cluster.scale(3, 10)
+  cluster.assertLog(['2 remove 2', '2 cancel'])
+  assert.is(cluster.bodyOf(2).handoff, undefined)
+})
+
+for (const fault of ['killAgent', 'powerOff'])
+  for (const [count, last] of [
+    [2, '2 stop'],
+    [3, '2 cancel'],
+  ])
+    handoff(`after ${fault}, a removal ends with "${last}"`, () => {
+      const cluster = new Cluster(['wait', '20000'])
+      const host = cluster.hostOf(2)
+      cluster.scale(2, 3)
+      host[fault]()
+      cluster.scale(count, 30)
+      host.start(cluster.up())
+      cluster.run(60 * second)
+      cluster.assertLog(['2 remove 2', last])
+    })
+
+handoff('a user can always stop an instance, or all of them', () => {
+  const cluster = new Cluster(['refuse'])
+  cluster.scale(2, 3)
+  cluster.ask({ type: 'stop-allocation', allocation: cluster.bodyOf(2).id }, 5)
+  assert.equal(cluster.slots(), [0, 1])
+  cluster.scale(0, 5)
+  assert.equal(cluster.slots(), [])
+})
+
+handoff('an instance that has data and does not run cannot be scaled away', () => {
+  const cluster = new Cluster(['true'])
+  cluster.hostOf(2).powerOff()
+  cluster.run(20 * second)
+  assert.match(cluster.scale(2).problem.detail, 'instance 2')
+  assert.match(cluster.submit({ count: 2 }).problem.detail, 'instance 2')
+  assert.ok(cluster.scale(9, 20).ok)
+  assert.ok(cluster.scale(3).ok)
+})
+
+handoff('a handoff that could not be enforced is refused', () => {
+  const cluster = new Cluster(['true'])
+  const { task } = cluster
+  const wrong = [{ volumes: [] }, { type: 'batch' }, { tasks: [task, { ...task, name: 'other' }] }]
+  for (const fields of wrong) assert.match(cluster.submit(fields).problem.issues[0].path, 'handoff')
+})
+
+handoff.run()
