@@ -8,6 +8,7 @@ import { tryCharts } from './trials/charts.ts'
 import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
+import { tryScaling } from './trials/data/scaling.ts'
 import { tryData } from './trials/data/trial.ts'
 import { tryDcos } from './trials/dcos/trial.ts'
 import { tryDisasters } from './trials/disasters/trial.ts'
@@ -45,6 +46,7 @@ const trials = {
   postgres: () => tryPackage('postgres'),
   cassandra: () => tryPackage('cassandra'),
   hdfs: () => tryPackage('hdfs'),
+  'kafka-scaling': () => tryScaling('kafka'),
   backups: tryBackups,
   production: tryProduction,
   data: tryData,
@@ -92,6 +94,8 @@ kafka: a client writes all the time, while each instance is killed with its mach
 postgres: the same with a primary and its replica. At the end all machines stop, and all start but the one of the
   primary. It fails if the replica, which lacks rows by then, takes writes.
 cassandra, hdfs: the same with these.
+kafka-scaling: the service grows to four instances, shrinks to three and restarts, with the mesh and process isolation.
+  It fails if a write fails or is lost. It needs root.
 backups: PostgreSQL, alone and with a replica, is backed up to S3 while it takes writes. Its cluster is destroyed, and a
   new one must have the rows. It needs scripts/testbed/install-rclone.sh.
 production: the commands of docs/guides/production.md run on three machines with the mesh and Docker. A bad release must

@@ -9,6 +9,8 @@ export interface Account {
   /** Confirmed, but not there when all was read at the end. */
   readonly lost: number
   readonly doubled: number
+  /** Writes that ended with an error, if the client counts them. */
+  readonly failed?: number
   /** Confirmed, but never read by the one who follows, if there is one. */
   readonly unread?: number
 }

@@ -80,6 +80,7 @@ print(
     json.dumps(
         {
             "confirmed": len(confirmed),
+            "failed": number - len(confirmed),
             "lost": len(set(confirmed) - set(kept)),
             "doubled": len(kept) - len(set(kept)),
             "unread": len(set(confirmed) - set(followed)),

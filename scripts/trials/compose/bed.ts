@@ -75,7 +75,7 @@ export class StackBed extends TestBed {
 }
 
 /** Runs one part of a trial, and says that it has passed. */
-export async function step(name: string, act: () => Promise<void>): Promise<void> {
+export async function step(name: string, act: () => Promise<unknown>): Promise<void> {
   await act()
   process.stdout.write(`ok   ${name}\n`)
 }

@@ -40,10 +40,10 @@ export class Bed extends TestBed {
     return this.cluster.agents[0]!
   }
 
-  async addMachine(): Promise<void> {
+  async addMachine(flags: readonly string[] = []): Promise<void> {
     const { cluster } = this
     giveDownloads({ data: join(cluster.directory, `n${cluster.agents.length + 1}`) })
-    await cluster.add([], { STARLING_NAMES: 'auto' })
+    await cluster.add(flags, { STARLING_NAMES: 'auto' })
     await cluster.whole()
   }
 

@@ -1,6 +1,6 @@
 package: kafka
-version: 4.4.0-1
-description: Apache Kafka, a replicated log of events. Each broker is a controller, too
+version: 4.4.0-2
+description: Apache Kafka, a replicated log of events. The first three brokers are also controllers
 licence: Apache-2.0
 options:
   brokers:
@@ -9,7 +9,7 @@ options:
       default: 3,
       min: 1,
       max: 9,
-      description: "number of brokers, at most one per node. Do not lower it",
+      description: "number of brokers, at most one per node",
     }
   heap: { type: integer, default: 512, min: 512, description: MiB of Java heap for each }
   disk: { type: integer, default: 10240, min: 1024, description: MiB of each volume }
@@ -18,14 +18,16 @@ values:
   copies: { least: [3, brokers] }
   enough: { most: [1, { sum: [copies, -1] }] }
   cluster: { id: name }
+  handoff: { file: handoff.sh }
+  handoffClass: { file: Handoff.java }
 jobs:
   - id: "{package.name}"
     count: "{package.brokers}"
     constraints: [{ attribute: node.name, operator: unique }]
     volumes: [{ name: data, size: "{package.disk}" }]
     firstStart: slot-0-first
-    # The others need a moment to bring a broker up to date before the next one stops.
-    update: { minHealthyTime: 20s, healthyDeadline: 10m }
+    # The next broker stops only when the last one has caught up, which can take long.
+    update: { minHealthyTime: 20s, healthyDeadline: 10m, progressDeadline: 12h }
     services: [{ name: "{package.base}", port: broker, listen: 9092 }]
     tasks:
       - name: broker
@@ -516,6 +518,8 @@ jobs:
             text: exec sh commands/java org.apache.kafka.tools.TopicCommand "$@"
           - path: commands/status
             text: exec sh commands/java org.apache.kafka.tools.MetadataQuorumCommand describe --status
+          - { path: handoff.sh, text: "{package.handoff}" }
+          - { path: Handoff.java, text: "{package.handoffClass}" }
           - path: server.properties
             text: |
               process.roles=broker,controller
@@ -545,6 +549,8 @@ jobs:
               own=$(printenv STARLING_ADVERTISED || echo "$HOST")
               cat server.properties > run.properties
               echo "advertised.listeners=PLAINTEXT://$own:$PORT_BROKER,CONTROLLER://$own:$PORT_CONTROLLER" >> run.properties
+              # Further brokers do not join the quorum, so they can be removed. Those that are voters already stay so.
+              if [ "$STARLING_SLOT" -ge 3 ]; then echo controller.quorum.auto.join.enable=false >> run.properties; fi
               if [ ! -d "$log" ]; then
                 mode=--no-initial-controllers
                 if [ "$PEERS_CONTROLLER" = "$HOST:$PORT_CONTROLLER" ]; then mode=--standalone; fi
@@ -553,11 +559,13 @@ jobs:
                 $java -cp 'jars/*' kafka.tools.StorageTool format -t {package.cluster} -c new.properties $mode
                 sync && mv "$log.new" "$log"
               fi
+              echo $$ > broker.pid
               exec $java -Xmx{package.heap}m -cp 'jars/*' kafka.Kafka run.properties
         process: { command: [sh, start.sh] }
         ports: [{ name: broker, stable: true }, { name: controller, stable: true }]
         resources: { cpu: 500, memory: "{package.memory}" }
         checks: [{ type: tcp, port: broker, interval: 2s, grace: 5m }]
+        handoff: [sh, handoff.sh]
         stopGrace: 60s
 ready: |
   Kafka is ready. The bootstrap server is {package.base}:9092, and `starling services {package.name}` lists the brokers.
