@@ -8,6 +8,7 @@ import type { Volume } from '../../api/volumes.ts'
 import type { Client } from '../../client/client.ts'
 import { ignoreRefusal } from '../../client/failure.ts'
 import { pathOf } from '../../client/requests.ts'
+import { dependentsOf } from '../../features/packages/dependents.ts'
 import { installationOf, secretsIn } from '../../features/packages/labels.ts'
 import { type CommonOptions, print, talking } from '../command.ts'
 import { canAsk, requireConsent } from '../confirm.ts'
@@ -24,7 +25,7 @@ export function addUninstall(program: Command): void {
   const what = 'Stop the jobs of an installed package, and keep its volumes'
   addWaiting(talking(program, 'uninstall <name>', what), 'wait until all instances have stopped')
     .option('--volumes', 'also delete its volumes and their data')
-    .option('-y, --yes', 'delete the volumes without asking')
+    .option('-y, --yes', 'do not ask, even if other jobs depend on it or volumes are deleted')
     .act(uninstall)
 }
 
@@ -35,6 +36,7 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
   if (ids.length === 0 && !options.volumes) throw notInstalled(name)
   const first = installed[0]?.job ?? (await findStopped(client, name))
   const earlier = await leftBefore(client, name, all)
+  await warnOfDependents(name, dependentsOf(ids, all), options)
   if (options.volumes && !options.yes) await agreeToDelete(await volumesOf(client, ids), earlier)
   for (const id of ids) {
     await client.delete(jobPath(id))
@@ -53,6 +55,18 @@ async function uninstall(client: Client, name: string, options: UninstallOptions
     await client.delete(secretPath(secret))
     print(`secret ${secret} deleted\n`)
   }
+}
+
+/** A person is asked. A script continues after the warning. */
+async function warnOfDependents(
+  name: string,
+  dependents: readonly string[],
+  { yes }: UninstallOptions,
+): Promise<void> {
+  if (dependents.length === 0) return
+  const warning = `warning: these jobs depend on ${name}: ${dependents.join(', ')}\n`
+  if (canAsk() && !yes) await requireConsent(warning, `Uninstall ${name}?`)
+  else process.stderr.write(warning)
 }
 
 /** A run that somebody has dispatched would outlast its job by a day. One of a schedule has gone with its job. */

@@ -1,11 +1,15 @@
 /** What is installed: jobs whose labels name the same installation of a package. */
+
 import type { BriefJob } from '../../api/jobs.ts'
+import { dependentsOf } from '../../features/packages/dependents.ts'
 import { type Installation, installationOf, optionsIn } from '../../features/packages/labels.ts'
 import { conditionOf } from '../jobs/condition.ts'
 import { compareStates, type State } from '../parts/states.ts'
 
 export interface Installed extends Installation {
   readonly jobs: readonly BriefJob[]
+  /** The ids of other jobs that need one of these. */
+  readonly dependents: readonly string[]
   /** The values are texts, as the person wrote them who installed the package. */
   readonly options: { readonly [option: string]: string }
 }
@@ -18,7 +22,10 @@ export function installationsAmong(jobs: readonly BriefJob[]): Installed[] {
   const grouped = [...Map.groupBy(found, ({ name }) => name).values()]
   return grouped.map((same) => {
     const { job, ...installation } = same[0]!
-    return { ...installation, options: optionsIn(job.labels), jobs: same.map((each) => each.job) }
+    const own = same.map((each) => each.job)
+    const ids = own.map(({ id }) => id)
+    const dependents = dependentsOf(ids, jobs)
+    return { ...installation, options: optionsIn(job.labels), jobs: own, dependents }
   })
 }
 

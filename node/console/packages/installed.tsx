@@ -21,7 +21,8 @@ interface InstalledPageProps {
 }
 
 export function InstalledPage({ installed, found }: InstalledPageProps) {
-  const { name, package: of, version } = installed
+  const { name, package: of, version, dependents } = installed
+  const needed = dependents.length === 0 ? '' : ` Needed by ${dependents.join(', ')}.`
   const state = stateOf(installed)
   const uninstall = async () => {
     for (const { id } of installed.jobs) await ask(pathOf('jobs', id), { method: 'DELETE' })
@@ -34,7 +35,7 @@ export function InstalledPage({ installed, found }: InstalledPageProps) {
         title={name}
         more={`Package ${of} ${version}`}
         actions={
-          <Action run={uninstall} warning={`Stop ${name}? Volumes are kept`}>
+          <Action run={uninstall} warning={`Stop ${name}?${needed} Volumes are kept`}>
             Uninstall
           </Action>
         }

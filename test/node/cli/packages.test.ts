@@ -81,6 +81,14 @@ packages('data of jobs that have stopped before is deleted only if somebody agre
   assert.equal([code, out], [0, `volume ${volume} deleted\n`])
 })
 
+packages('an uninstall names the jobs that depend on the package', async () => {
+  await say('install ./mine.yaml --as base --no-wait')
+  const tasks = [{ name: 'main', process: { command: ['x'] } }]
+  await api.ask('POST', '/v1/jobs', { id: 'user', needs: ['base'], tasks })
+  const { code, err } = await say('uninstall base')
+  assert.equal([code, err], [0, 'warning: these jobs depend on base: user\n'])
+})
+
 packages('its options are shown, also to programs', async () => {
   assert.match((await say('describe ./mine.yaml')).out, /^greeting +text /m)
   const { package: name, options } = JSON.parse((await say('describe ./mine.yaml --json')).out)
