@@ -47,6 +47,7 @@ const trials = {
   cassandra: () => tryPackage('cassandra'),
   hdfs: () => tryPackage('hdfs'),
   'kafka-scaling': () => tryScaling('kafka'),
+  'cassandra-scaling': () => tryScaling('cassandra'),
   backups: tryBackups,
   production: tryProduction,
   data: tryData,
@@ -94,8 +95,8 @@ kafka: a client writes all the time, while each instance is killed with its mach
 postgres: the same with a primary and its replica. At the end all machines stop, and all start but the one of the
   primary. It fails if the replica, which lacks rows by then, takes writes.
 cassandra, hdfs: the same with these.
-kafka-scaling: the service grows to four instances, shrinks to three and restarts, with the mesh and process isolation.
-  It fails if a write fails or is lost. It needs root.
+kafka-scaling, cassandra-scaling: the service grows to four instances, shrinks to three and restarts, with the mesh and
+  process isolation. It fails if a write fails or is lost. It needs root.
 backups: PostgreSQL, alone and with a replica, is backed up to S3 while it takes writes. Its cluster is destroyed, and a
   new one must have the rows. It needs scripts/testbed/install-rclone.sh.
 production: the commands of docs/guides/production.md run on three machines with the mesh and Docker. A bad release must

@@ -44,6 +44,8 @@ export class LocalAgent {
   /** What the next start runs. Another one upgrades the agent. */
   program: string
   child: ChildProcess | undefined
+  /** Requests send it, if it is set. */
+  token: string | undefined
   readonly #init: AgentInit
 
   constructor(init: AgentInit) {
@@ -139,10 +141,11 @@ export class LocalAgent {
     return fetch(this.api + path, {
       method,
       signal: AbortSignal.timeout(60_000),
-      ...(body !== undefined && {
-        body: JSON.stringify(body),
-        headers: { 'content-type': 'application/json' },
-      }),
+      headers: {
+        ...(body !== undefined && { 'content-type': 'application/json' }),
+        ...(this.token !== undefined && { authorization: `Bearer ${this.token}` }),
+      },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
     })
   }
 

@@ -29,11 +29,12 @@ def connect():
 
 
 session = None
+failed = 0
 
 
 def insist(statement, *values):
     """What fails is tried again, as long as a machine may take to come back."""
-    global session
+    global session, failed
     deadline = time.monotonic() + 300
     while True:
         try:
@@ -42,6 +43,7 @@ def insist(statement, *values):
         except (DriverException, NoHostAvailable, OSError) as error:
             if time.monotonic() > deadline:
                 raise
+            failed += statement.startswith("INSERT")
             print(f"{statement}: {error!r}"[:300], file=sys.stderr, flush=True)
             if isinstance(error, NoHostAvailable) and session:
                 session.cluster.shutdown()
@@ -61,4 +63,4 @@ while not ended.is_set():
     number += 1
     time.sleep(float(os.environ.get("PAUSE", 0.01)))
 kept = {row.number for row in insist("SELECT number FROM trial.numbers")}
-print(json.dumps({"confirmed": len(confirmed), "lost": len(set(confirmed) - kept), "doubled": 0}))
+print(json.dumps({"confirmed": len(confirmed), "lost": len(set(confirmed) - kept), "doubled": 0, "failed": failed}))

@@ -43,7 +43,8 @@ export class Bed extends TestBed {
   async addMachine(flags: readonly string[] = []): Promise<void> {
     const { cluster } = this
     giveDownloads({ data: join(cluster.directory, `n${cluster.agents.length + 1}`) })
-    await cluster.add(flags, { STARLING_NAMES: 'auto' })
+    const agent = await cluster.add(flags, { STARLING_NAMES: 'auto' })
+    agent.token = (await this.say(`token --key ${cluster.keyFile}`)).trim()
     await cluster.whole()
   }
 
@@ -52,7 +53,11 @@ export class Bed extends TestBed {
     const [enter, ...host] = this.network.options.wrap(0)
     const child = spawn(enter!, [...host, 'timeout', '60m', 'sh', '-c', `"$0" ${words}`, program], {
       cwd: this.cluster.directory,
-      env: { PATH: process.env.PATH, STARLING_API: this.first.api },
+      env: {
+        PATH: process.env.PATH,
+        STARLING_API: this.first.api,
+        STARLING_TOKEN: this.first.token,
+      },
     })
     const [[code], out, err] = await Promise.all([
       once(child, 'close'),

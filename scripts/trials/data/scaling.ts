@@ -1,8 +1,10 @@
 /** A data service grows, shrinks and restarts, with the mesh and process isolation. Its client must not fail a write. */
+
 import assert from 'node:assert/strict'
 import { chmodSync } from 'node:fs'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import { keepDownloads } from '../../cluster/downloads.ts'
+import { frugalJava } from '../../cluster/frugal-java.ts'
 import { whyNoNetBed } from '../../testbed/netbed.ts'
 import { Client } from '../client.ts'
 import { step } from '../compose/bed.ts'
@@ -27,6 +29,14 @@ const services = {
       assert.deepEqual([...brokers], ['0,1,2'])
     },
   },
+  cassandra: {
+    options: `--set disk=1024 --set heap=512 --set 'java=${frugalJava}'`,
+    library: 'cassandra-driver==3.30.1',
+    async checkShrunk(bed) {
+      const status = await bed.say('package run cassandra status')
+      assert.deepEqual(status.match(/^[UD][NLJM]\b/gm), ['UN', 'UN', 'UN'])
+    },
+  },
 } satisfies Record<string, Service>
 
 export async function tryScaling(name: keyof typeof services): Promise<boolean> {
@@ -43,7 +53,12 @@ export async function tryScaling(name: keyof typeof services): Promise<boolean> 
     await step('install', () => bed.say(`install ${name} ${options} ${patience}`))
     await step('scale to 4', () => bed.say(`scale ${name} 4 --wait ${patience}`))
     // Only data that is created now is certain to be on the fourth instance, too.
-    const wrap = bed.network.options.wrap(0)
+    const wrap = [
+      ...bed.network.options.wrap(0),
+      'env',
+      'PAUSE=0.1',
+      `STARLING_TOKEN=${bed.first.token}`,
+    ]
     client = new Client(directory, { name, library, password: '', apis: [bed.first.api], wrap })
     await eventually(() => client!.confirmed > 0, 'the client writes')
     await step('scale to 1 is refused', () => requireRefusal(bed, name))

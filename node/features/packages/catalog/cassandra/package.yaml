@@ -1,5 +1,5 @@
 package: cassandra
-version: 5.0.9-3
+version: 5.0.9-4
 description: Apache Cassandra, a distributed wide-column database
 licence: Apache-2.0
 options:
@@ -34,6 +34,7 @@ values:
   memory: { sum: [heap, 1024] }
   start: { file: start.sh }
   join: { file: join.py }
+  handoff: { file: handoff.py }
   leave: { file: leave.sh }
   load: { file: Load.java }
   cql: { file: cql.py }
@@ -496,6 +497,7 @@ jobs:
               -Dcom.sun.management.jmxremote.authenticate=true
               -Dcom.sun.management.jmxremote.password.file=jmx
           - { path: join.py, text: "{package.join}" }
+          - { path: handoff.py, text: "{package.handoff}" }
           - { path: leave.sh, text: "{package.leave}" }
           - { path: start.sh, text: "{package.start}" }
           - path: commands/cqlsh
@@ -516,6 +518,7 @@ jobs:
         ports: [{ name: storage, stable: true }, { name: cql, stable: true }, { name: jmx }]
         resources: { cpu: 500, memory: "{package.memory}" }
         checks: [{ type: tcp, port: cql, for: readiness, interval: 2s }]
+        handoff: [bin/python3, handoff.py]
         stopGrace: 60s
       # The tools for backups run here, so they take none of the memory of the node.
       - name: backup

@@ -25,5 +25,6 @@ sed "s/SEEDS/$seeds/" cassandra.yaml > node.yaml
 # It takes clients only after it has joined.
 (until bin/python3 -c "import socket; socket.create_connection(('$HOST', $PORT_CQL))" 2> /dev/null; do sleep 5; done
   touch "$VOLUME_DATA/joined") &
+echo $$ > node.pid
 exec lib/jvm/bin/java @modules @java.options -cp 'conf:jars/*' "-Dcassandra.config=file://$PWD/node.yaml" \
   ${lost:+"-Dcassandra.replace_address_first_boot=$lost"} org.apache.cassandra.service.CassandraDaemon
