@@ -1,12 +1,14 @@
 /** Follows the handoffs of a job's instances. */
-import { describeHandoff } from '../../protocol/records/handoff.ts'
+
+import { describeHandoff, handoffTaskOf } from '../../protocol/records/handoff.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { jobPath } from './names.ts'
 import { hasEnded } from './ps.ts'
-import { defaultTimeoutMs, waitFor } from './wait.ts'
+import { type QuorumOptions, quorumQuery } from './quorum.ts'
+import { defaultTimeoutMs, type WaitOptions, waitFor } from './wait.ts'
 
 interface HandoffLine {
   readonly text: string
@@ -24,8 +26,29 @@ export function handoffAmong(all: readonly Allocation[]): HandoffLine | undefine
   return handoff && { text: `instance ${slot}: ${describeHandoff(handoff)}`, state: handoff.state }
 }
 
+export function needsHandoff({ spec, count: before }: Job, count: number): boolean {
+  return handoffTaskOf(spec) !== undefined && count > 0 && count < before
+}
+
+/** Follows a change of the count. A refused scale-down would otherwise begin later, when nobody expects it. */
+export async function undoIfRefused(
+  client: Client,
+  before: Job,
+  count: number,
+  options: WaitOptions & QuorumOptions,
+): Promise<void> {
+  const { id } = before
+  if (!needsHandoff(before, count)) return
+  const refusal = await refusalOfScaleDown(client, { id, count }, options.timeout)
+  if (refusal === undefined) return
+  await client.post(`${jobPath(id)}/scale`, { count: before.count }, quorumQuery(options))
+  throw new CommandFailure(`${id} cannot be scaled to ${count}: ${refusal}`, [
+    `the count stays at ${before.count}`,
+  ])
+}
+
 /** Waits for the first answer to a scale-down. Returns the reason if it is a refusal. */
-export async function refusalOfScaleDown(
+async function refusalOfScaleDown(
   client: Client,
   { id, count }: Pick<Job, 'id' | 'count'>,
   timeoutMs = defaultTimeoutMs,

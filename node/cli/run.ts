@@ -185,7 +185,8 @@ export async function submitAll(
   client: Client,
   jobs: readonly WrittenJob[],
   options: SubmitOptions,
-  prepare?: () => Promise<void>,
+  /** Runs after the consent. Resolves with the jobs that it has scaled, and their versions. */
+  prepare?: () => Promise<ReadonlyMap<string, string>>,
 ): Promise<void> {
   const plans = await askPlans(client, jobs, options.checkVersion)
   const changed = plans.filter(({ effect }) => effect === 'change')
@@ -194,11 +195,12 @@ export async function submitAll(
       changed.length === 1 ? 'Update this job?' : `Update these ${changed.length} jobs?`
     await requireConsent(changed.map(showPlan).join('\n'), question)
   }
-  await prepare?.()
+  const scaled = await prepare?.()
   for (const [i, job] of jobs.entries()) {
     // A new job may no longer wait for what its first plan has missed.
-    const isStale = prepare !== undefined && plans[i]!.effect === 'create'
-    await submit(client, job, isStale ? await askPlan(client, job, '0') : plans[i]!, options)
+    const plan = plans[i]!
+    const version = scaled && (plan.effect === 'create' ? '0' : scaled.get(plan.job))
+    await submit(client, job, version ? await askPlan(client, job, version) : plan, options)
   }
   if (options.wait) for (const { job } of plans) await waitForJob(client, job, options)
 }

@@ -3,8 +3,6 @@
 import type { Command } from 'commander'
 import { hasVolumesOf } from '../../protocol/records/job/volume.ts'
 import type { Job } from '../api/jobs.ts'
-import type { Client } from '../client/client.ts'
-import { CommandFailure } from '../client/failure.ts'
 import { type CommonOptions, print, readArgument, talking } from './command.ts'
 import { jobPath } from './names.ts'
 import { type QuorumOptions, quorumOption, quorumQuery } from './quorum.ts'
@@ -23,8 +21,10 @@ export function addScale(program: Command): void {
     const before = await client.get<Job>(jobPath(job), quorumQuery(options))
     await client.post(`${jobPath(job)}/scale`, body, quorumQuery(options))
     const hasHandoff = before.spec.tasks.some(({ handoff }) => handoff)
-    if (hasHandoff && body.count > 0 && body.count < before.count)
+    if (hasHandoff) {
+      const { undoIfRefused } = await import('./handoff.ts')
       await undoIfRefused(client, before, body.count, options)
+    }
     print(`${job} scaled to ${count}\n`)
     if (hasVolumesOf('slot', before.spec) && !hasHandoff) print(aboutVolumes(before, body.count))
     if (!options.wait) return
@@ -32,22 +32,6 @@ export function addScale(program: Command): void {
     const { waitForJob } = await import('./wait-job.ts')
     await waitForJob(client, job, { ...options, anyVersion: true })
   })
-}
-
-/** A refused scale-down would otherwise begin at some later time, when nobody expects it. */
-async function undoIfRefused(
-  client: Client,
-  { id, count: before }: Job,
-  count: number,
-  options: ScaleOptions,
-): Promise<void> {
-  const { refusalOfScaleDown } = await import('./handoff.ts')
-  const refusal = await refusalOfScaleDown(client, { id, count }, options.timeout)
-  if (refusal === undefined) return
-  await client.post(`${jobPath(id)}/scale`, { count: before }, quorumQuery(options))
-  throw new CommandFailure(`${id} cannot be scaled to ${count}: ${refusal}`, [
-    `the count stays at ${before}`,
-  ])
 }
 
 /** Whoever scales a database may expect its data to follow. */

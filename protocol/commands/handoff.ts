@@ -1,6 +1,8 @@
 /** Refuses a scale-down that would remove an instance with data and skip its handoff. */
+
 import type { Problem } from '../contract/request.ts'
 import type { Job } from '../placement/job/job.ts'
+import { versionOf } from '../placement/job/proven-version.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
 import { isLive } from '../records/allocation.ts'
 import { handoffTaskOf } from '../records/handoff.ts'
@@ -11,18 +13,23 @@ import { type Facts, refusal } from './command.ts'
 export function handoffProblem(job: Job, wanted: JobSpec, facts: Facts): Problem | undefined {
   if (wanted.count === 0 || handoffTaskOf(wanted) === undefined) return undefined
   for (let slot = wanted.count; slot < job.count; slot++) {
-    const isUp = ofSlot(facts.allocationsOf(job.id), slot).some(
-      ({ member, body }) => isLive(body.state) && facts.isPresent(member),
-    )
-    const hasData = keptVolumes(job.spec).some(({ name }) =>
-      facts.volumes.lastOf(job.id, slot, name),
-    )
-    if (hasData && !isUp)
-      return refusal(
-        'invalid',
-        `${job.id} cannot be scaled down: instance ${slot} has data, and must run for its handoff. ` +
-          'Wait for it, or delete its volume if its node is gone for good',
-      )
+    const obstacle = obstacleIn(job, slot, facts)
+    if (obstacle !== undefined)
+      return refusal('invalid', `${job.id} cannot be scaled down: instance ${slot} ${obstacle}`)
   }
   return undefined
+}
+
+function obstacleIn(job: Job, slot: number, facts: Facts): string | undefined {
+  if (!keptVolumes(job.spec).some(({ name }) => facts.volumes.lastOf(job.id, slot, name)))
+    return undefined
+  const placed = ofSlot(facts.allocationsOf(job.id), slot).find(
+    ({ member, body }) => isLive(body.state) && facts.isPresent(member),
+  )
+  if (placed === undefined)
+    return 'has data, and must run for its handoff. Wait for it, or delete its volume if it cannot return'
+  const { spec } = versionOf(job, placed.body.specHash) ?? job
+  return handoffTaskOf(spec)
+    ? undefined
+    : 'has no handoff yet. Finish the update with the current count first'
 }

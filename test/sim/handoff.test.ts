@@ -144,6 +144,15 @@ handoff('an instance that has data and does not run cannot be scaled away', () =
   assert.ok(cluster.scale(3).ok)
 })
 
+handoff('the update that adds a handoff has to end before a scale-down', () => {
+  const cluster = new Cluster(undefined)
+  const tasks = [{ ...cluster.task, handoff: ['true'] }]
+  assert.match(cluster.submit({ tasks, count: 2 }).problem.detail, 'no handoff yet')
+  cluster.submit({ tasks })
+  assert.match(cluster.scale(2, 60).problem.detail, 'no handoff yet')
+  assert.ok(cluster.scale(2).ok)
+})
+
 handoff('a handoff that could not be enforced is refused', () => {
   const cluster = new Cluster(['true'])
   const { task } = cluster

@@ -15,6 +15,7 @@ import { findPackage } from '../../features/packages/sources.ts'
 import { readOption, type Values } from '../../features/packages/values.ts'
 import { type CommonOptions, clientOf, collect, print, reading } from '../command.ts'
 import { requireConsent } from '../confirm.ts'
+import { needsHandoff, undoIfRefused } from '../handoff.ts'
 import type { WrittenJob } from '../job-file.ts'
 import { jobPath, secretPath } from '../names.ts'
 import { submitAll } from '../run.ts'
@@ -81,13 +82,34 @@ async function install(client: Client, found: Package, options: InstallOptions):
   await submitAll(client, planned.jobs.map(written), { ...options, wait: false }, async () => {
     if (wait) requireFreshChecksums(present, planned.jobs)
     if (wait) await requireFiles(client, name, planned.jobs, options.timeout)
+    const scaled = await scaleDownFirst(client, present, planned, options)
     await setSecrets(client, secrets)
+    return scaled
   })
   if (wait) await waitForAll(client, name, planned, options)
   for (const id of planned.dropped) await stop(client, id)
   const { ready } = planned
   if (ready !== undefined && wait && !options.json)
     print(`\n${ready.trimEnd()}\n${await lackOfAddresses(client)}`)
+}
+
+/** A handoff may refuse the lower count, and then nothing else must have changed. */
+async function scaleDownFirst(
+  client: Client,
+  present: readonly Job[],
+  { jobs }: Installing,
+  options: InstallOptions,
+): Promise<Map<string, string>> {
+  const versions = new Map<string, string>()
+  for (const { id, count } of jobs) {
+    const job = present.find((each) => each.id === id)
+    if (job === undefined || typeof count !== 'number' || !needsHandoff(job, count)) continue
+    if ((job.spec.fixedCount ?? job.spec.autoscale) !== undefined) continue
+    await client.post(`${jobPath(job.id)}/scale`, { count })
+    await undoIfRefused(client, job, count, options)
+    versions.set(job.id, job.version)
+  }
+  return versions
 }
 
 /** If a job does not come up, the failure also says what has become of the package. */

@@ -1,0 +1,84 @@
+/** A user's own package with a handoff command, on a real agent. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { type LocalAgent, LocalCluster } from '../../../scripts/cluster/cluster.ts'
+import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
+import { runningOf } from '../../../scripts/testbed/client/shapes.ts'
+
+const handoff = suite('e2e/handoff')
+let cluster: LocalCluster
+let agent: LocalAgent
+
+const pathOf = (name) => join(cluster.directory, name)
+const calls = () => [...new Set(readFileSync(pathOf('calls'), 'utf8').trim().split('\n'))]
+const running = async () => (await runningOf(agent, 'store')).map(({ id }) => id).sort()
+const upgrade = (count) => `install ${pathOf('store.yaml')} --upgrade --yes --set nodes=${count}`
+
+handoff.before(async () => {
+  cluster = await LocalCluster.start({ agents: 1 })
+  agent = cluster.agents[0]
+  const script = `
+    echo "$STARLING_SLOT $*" >> ${pathOf('calls')}
+    [ "$1" = remove ] || exit 0
+    [ "$2" -ge 2 ] || { echo "the data needs two instances"; exit 3; }
+    [ -e ${pathOf('moved')} ] || { echo "moving with $KEY"; exit 1; }`
+  const task = {
+    name: 'main',
+    process: { command: ['sleep', '3600'] },
+    env: { KEY: { secret: 'key' } },
+    files: [{ path: 'handoff.sh', text: script }],
+    handoff: ['sh', 'handoff.sh'],
+  }
+  const update = { order: 'stop-first', minHealthyTime: '1s' }
+  const store = {
+    package: 'store',
+    version: '1',
+    description: 'A store',
+    options: { nodes: { type: 'integer', default: 3, description: 'instances' } },
+    secrets: ['key'],
+    jobs: [{ id: 'store', count: '{package.nodes}', update, tasks: [task] }],
+  }
+  writeFileSync(pathOf('store.yaml'), JSON.stringify(store))
+  await said(agent, `install ${pathOf('store.yaml')}`)
+})
+
+handoff.after(() => cluster?.stop())
+
+handoff('a refused scale-down says why and changes nothing', async () => {
+  const state = async () => {
+    const { count, version } = await agent.get('/v1/jobs/store')
+    return [count, version, await running()]
+  }
+  const before = await state()
+  for (const words of ['scale store 1', upgrade(1)]) {
+    const { code, err } = await starling(agent, words)
+    assert.match(err, 'instance 2: handoff (remove) refused: the data needs two instances')
+    assert.is(code, 1)
+    assert.equal(await state(), before)
+  }
+  await said(agent, 'scale store 3 --wait')
+  assert.ok(calls().includes('2 cancel'))
+})
+
+handoff('a scale-down shows its progress without secrets, and survives the agent', async () => {
+  const before = await running()
+  await said(agent, `${upgrade(2)} --no-wait`)
+  await says(agent, 'ps store', /handoff \(remove\): moving with \*+ /)
+  await agent.kill()
+  agent.start()
+  await cluster.whole()
+  assert.equal(await running(), before)
+  writeFileSync(pathOf('moved'), '')
+  await said(agent, 'scale store 2 --wait')
+  assert.equal(await running(), before.slice(0, 2))
+})
+
+handoff('a restart asks each instance', async () => {
+  writeFileSync(pathOf('calls'), '')
+  await said(agent, 'restart store --wait')
+  assert.equal(calls(), ['0 restart', '1 restart'])
+})
+
+handoff.run()
