@@ -1,5 +1,5 @@
 /**
- * The events that wait for the core, in four lanes.
+ * The events that wait for the core, in five lanes.
  *
  * The first lane has what this machine reports (answers to effects, links, ticks), and the messages of the failure
  * detector, in the order of their arrival. They take little time, and a time-out must not be handled before an
@@ -7,21 +7,24 @@
  * cluster nor a busy client starves the other.
  *
  * The messages that a client's write waits for have the fourth lane. Behind a burst of placements they would time out,
- * and the write would go without its lock or its second copy. Answers to placements share that lane, because their
- * timeout starts an instance twice. It keeps its order with the first lane, and gets every second turn against the
- * other two.
+ * and the write would go without its lock or its second copy. They keep their order with the first lane, and get every
+ * second turn against the other two.
+ *
+ * Answers to placements have the fifth lane. They keep their order with the other messages, so that a busy steward
+ * slows down. After a second they come first, because a timeout that overtook them would start an instance twice.
  *
  * When the queue is full, messages are dropped first, because the protocol repairs their loss. Then requests are
  * refused. What waits of each sender is limited by its weight, too, so that one cannot take the memory or the places.
  */
+
 import type { Millis } from '../../protocol/base/id.ts'
-import { isAwaitedAnswer } from '../../protocol/contract/answers.ts'
 import { coordinationMessages } from '../../protocol/contract/coordination.ts'
 import type { Event } from '../../protocol/contract/event.ts'
+import type { Message } from '../../protocol/contract/message.ts'
 import { Fifo } from '../base/fifo.ts'
 import { agentLimits } from '../base/limits.ts'
 
-type Lane = 'urgent' | 'remote' | 'request' | 'write'
+type Lane = 'urgent' | 'remote' | 'request' | 'write' | 'answer'
 
 export interface Queued {
   readonly event: Event
@@ -49,11 +52,27 @@ const writeMessages: ReadonlySet<string> = new Set([
   'voters-response',
 ])
 
+const answerMessages: ReadonlySet<string> = new Set([
+  'place-response',
+  'permit-response',
+  'consent-response',
+  'begin-response',
+])
+
+const answerWaitMs = 1000
+
+function isAnswer(message: Message): boolean {
+  return message.type === 'forward'
+    ? message.confirms !== undefined
+    : answerMessages.has(message.type)
+}
+
 function laneOf(event: Event): Lane {
   if (event.type === 'request-received') return 'request'
   if (event.type === 'broadcast-received' || event.type === 'message-refused') return 'remote'
   if (event.type !== 'message-received') return 'urgent'
-  if (writeMessages.has(event.message.type) || isAwaitedAnswer(event.message)) return 'write'
+  if (writeMessages.has(event.message.type)) return 'write'
+  if (isAnswer(event.message)) return 'answer'
   return urgentMessages.has(event.message.type) ? 'urgent' : 'remote'
 }
 
@@ -79,12 +98,14 @@ export class EventQueue {
     remote: new Fifo<Waiting>(),
     request: new Fifo<Waiting>(),
     write: new Fifo<Waiting>(),
+    answer: new Fifo<Waiting>(),
   }
   readonly #max: number
   readonly #weights = new Map<string, number>()
   #weight = 0
   #nextTurn: 'remote' | 'request' = 'remote'
   #wasWrite = false
+  #lastArrivalAt: Millis = 0
   /** Messages that were dropped because the queue was full. */
   dropped = 0
 
@@ -93,8 +114,8 @@ export class EventQueue {
   }
 
   get length(): number {
-    const { urgent, remote, request, write } = this.#lanes
-    return urgent.length + remote.length + request.length + write.length
+    const { urgent, remote, request, write, answer } = this.#lanes
+    return urgent.length + remote.length + request.length + write.length + answer.length
   }
 
   /** Returns false if the queue is full. Events of this machine are always accepted. */
@@ -111,6 +132,7 @@ export class EventQueue {
     if (!isOwn && this.length >= this.#max && !this.#makeRoom(lane)) return false
     const weight = sender === undefined ? 0 : Math.max(leastWeight, bytes)
     this.#lanes[lane].push({ event, bytes, at, sender, weight })
+    this.#lastArrivalAt = at
     this.#add(sender, weight)
     return true
   }
@@ -123,18 +145,21 @@ export class EventQueue {
   }
 
   shift(): Queued | undefined {
-    const { urgent, write } = this.#lanes
+    const { urgent, remote, request, write, answer } = this.#lanes
+    const answerAt = answer.peek()?.at ?? Infinity
+    if (answerAt + answerWaitMs <= (urgent.peek()?.at ?? this.#lastArrivalAt))
+      return this.#take('answer')
     if (urgent.length > 0)
       return this.#take(
         write.length > 0 && write.peek()!.at < urgent.peek()!.at ? 'write' : 'urgent',
       )
     this.#wasWrite = write.length > 0 && (!this.#wasWrite || write.length === this.length)
     if (this.#wasWrite) return this.#take('write')
-    const first = this.#nextTurn
-    const second = first === 'remote' ? 'request' : 'remote'
-    const lane = this.#lanes[first].length > 0 ? first : second
-    this.#nextTurn = lane === 'remote' ? 'request' : 'remote'
-    return this.#take(lane)
+    const hasMessages = remote.length + answer.length > 0
+    const isRequest = request.length > 0 && (this.#nextTurn === 'request' || !hasMessages)
+    this.#nextTurn = isRequest ? 'remote' : 'request'
+    if (isRequest) return this.#take('request')
+    return this.#take(answerAt < (remote.peek()?.at ?? Infinity) ? 'answer' : 'remote')
   }
 
   #take(lane: Lane): Queued | undefined {

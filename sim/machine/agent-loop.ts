@@ -1,11 +1,10 @@
 /**
  * The event loop of an agent whose steps take CPU time. Events wait while it is busy, so a member that is asked for
- * more than one core falls behind. As in node/cluster/event-queue.ts, the failure detector, the machine's own events
- * and answers come first, and messages are dropped when too many wait.
+ * more than one core falls behind. As in node/cluster/event-queue.ts, the failure detector and the machine's own events
+ * come first, and messages are dropped when too many wait.
  *
  * Not modelled: the work of starting tasks, garbage collection, and the searches for nodes and routes.
  */
-import { isAwaitedAnswer } from '../../protocol/contract/answers.ts'
 import type { Effect, StoreWrite } from '../../protocol/contract/effect.ts'
 import type { Event } from '../../protocol/contract/event.ts'
 import type { Message } from '../../protocol/contract/message.ts'
@@ -117,7 +116,7 @@ export class AgentLoop {
 
 function isUrgent(event: Event): boolean {
   if (event.type === 'message-received')
-    return Object.hasOwn(membershipMessages, event.message.type) || isAwaitedAnswer(event.message)
+    return Object.hasOwn(membershipMessages, event.message.type)
   return event.type !== 'broadcast-received' && event.type !== 'request-received'
 }
 

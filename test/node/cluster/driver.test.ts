@@ -93,16 +93,19 @@ driving('the messages of writes overtake a backlog, but not an earlier probe', (
   assert.is(events.map(() => queue.shift()!.event.from).join(' '), 'p1 w1 p2 w2 m1 w3 m2 m3')
 })
 
-driving('an answer that came in time is handled before the timeout, despite a backlog', () => {
+driving('an answer waits behind a backlog, but not until its timeout', () => {
   const types = ['place', 'permit', 'consent', 'begin'].map((name) => `${name}-response`)
-  const answers = [...types, 'shard-ack'].map((type) => ({ type }))
+  const answers = types.map((type) => ({ type }))
   for (const message of [...answers, { type: 'forward', confirms: 1 }]) {
     const queue = new EventQueue(100)
     const answer = { type: 'message-received', from: 'host', message }
     const events = [remote('m1'), answer, { type: 'tick' }]
-    for (const [at, event] of events.entries()) queue.push(event, at)
-    const order = events.map(() => queue.shift()!.event.from ?? 'tick')
-    assert.equal(order, ['host', 'tick', 'm1'], message.type)
+    const orderOf = (gapMs) => {
+      for (const [i, event] of events.entries()) queue.push(event, i * gapMs)
+      return events.map(() => queue.shift()!.event.from ?? 'tick')
+    }
+    assert.equal(orderOf(10), ['tick', 'm1', 'host'], message.type)
+    assert.equal(orderOf(5000), ['host', 'tick', 'm1'], message.type)
   }
 })
 
