@@ -3,7 +3,6 @@
  * changes, and keeps its list (records/kept.ts) equal to them.
  */
 import { earlier, isDue } from '../base/deadline.ts'
-import { hashText } from '../base/hash.ts'
 import type { Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { isSameContent, type Value } from '../base/value.ts'
@@ -15,9 +14,8 @@ import { type KeptBody, keptBody } from '../records/kept.ts'
 import { kinds } from '../records/kinds.ts'
 import type { Replica } from '../replication/replica.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
-import { nextRound } from './rounds.ts'
+import { ListPace } from './list-pace.ts'
 
-const intervalMinMs = 2000
 const moveIntervalMs = 1000
 
 export interface OwnListInit {
@@ -30,8 +28,8 @@ export interface OwnListInit {
 }
 
 export class OwnList {
+  readonly pace: ListPace
   readonly #init: OwnListInit
-  #listAt: Millis | undefined
   #widenAt: Millis | undefined
   #widenedAt: Millis = Number.NEGATIVE_INFINITY
   /** Holders may have records that this node's disk has lost. Any new list ends them. */
@@ -39,6 +37,7 @@ export class OwnList {
 
   constructor(init: OwnListInit) {
     this.#init = init
+    this.pace = new ListPace(init.replica.self, () => init.placement.inventory.nodeCount)
     this.#mustWrite = init.replica.lastLifeEndedAt !== undefined
   }
 
@@ -49,34 +48,24 @@ export class OwnList {
     return this.#init.isSharded(body, held !== undefined) ? keyOfJob(body.job) : undefined
   }
 
-  /** All nodes apply each list, so a node of a larger cluster writes fewer. */
-  onChanged(now: Millis): void {
-    if (this.#listAt !== undefined) return
-    const { replica, placement } = this.#init
-    const pacedMs = Math.floor((1000 * placement.inventory.nodeCount) / limits.listsPerSecond)
-    const intervalMs = Math.max(intervalMinMs, pacedMs)
-    const at = now + Math.floor(intervalMs / 2) + (hashText(replica.self) % intervalMs)
-    this.#listAt = nextRound(at, placement.inventory.nodeCount)
-  }
-
   onNodeChanged(now: Millis): void {
-    if (this.#init.isOwed()) this.#listAt = now
+    if (this.#init.isOwed()) this.pace.setDue(now)
   }
 
   onPolicyChanged(now: Millis): void {
     this.#widenAt ??= Math.max(now, this.#widenedAt + moveIntervalMs)
-    this.onChanged(now)
+    this.pace.onChanged(now)
   }
 
   deadline(): Millis | undefined {
-    return earlier(this.#listAt, this.#widenAt)
+    return earlier(this.pace.deadline, this.#widenAt)
   }
 
   /** Returns true if it may have written records. */
   settle(now: Millis): boolean {
     if (!isDue(this.deadline(), now)) return false
     if (isDue(this.#widenAt, now)) this.#widen(now)
-    else this.#writeList(now)
+    else if (this.pace.take(now)) this.#writeList(now)
     return true
   }
 
@@ -93,14 +82,13 @@ export class OwnList {
 
   #writeList(now: Millis): void {
     const { replica } = this.#init
-    this.#listAt = undefined
-    if (!this.#isInformed()) return this.onChanged(now)
+    if (!this.#isInformed()) return this.pace.onChanged(now)
     const moved = this.#records().filter((each) => !isSharded(each) && this.#belongsInShard(each))
     for (const record of moved)
       replica.writeOwn(record.key, record.body, now, true, keyOfJob(bodyOf(record).job))
     if (moved.length > 0) {
       // The list ends the global versions, so holders and subscribers get the new ones first.
-      this.#listAt = now + moveIntervalMs
+      this.pace.setDue(now + moveIntervalMs)
       return
     }
     const keys = this.#records().map(({ key }) => key)

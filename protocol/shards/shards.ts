@@ -173,7 +173,7 @@ export class Shards implements ShardFacts {
       const before = parts && change.before.allocations.get(id)
       if (parts === undefined || (after ?? before) === undefined) continue
       parts.exchange.onAllocationChanged(before, after, now)
-      if ((after ?? before)!.member === replica.self) parts.own.onChanged(now)
+      if ((after ?? before)!.member === replica.self) parts.own.pace.onChanged(now)
     }
     if (this.#parts === undefined) return
     this.revision++
@@ -280,7 +280,8 @@ export class Shards implements ShardFacts {
     const parts = hasShards ? this.use() : this.#parts
     for (const shard of parts?.lists.onChanged(firstIdOf(key)) ?? [])
       this.#tellReaders(placement.steward.stewardship.jobsAt(shard))
-    if (firstIdOf(key) === replica.self) parts?.own.onChanged(now)
+    parts?.own.pace.onListSeen()
+    if (firstIdOf(key) === replica.self) parts?.own.pace.onChanged(now)
     else parts?.exchange.onListChanged(firstIdOf(key), now)
   }
 
