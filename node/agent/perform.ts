@@ -70,10 +70,10 @@ import type { Providers } from './providers.ts'
 export interface World {
   readonly store: Pick<Store, 'write'>
   readonly network: Pick<Network, 'send' | 'publish' | 'keepLinks' | 'knock'>
-  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove' | 'exec' | 'environment'> &
+  readonly runtimes: Pick<Runtime, 'start' | 'stop' | 'remove' | 'exec'> &
     Partial<Pick<Runtimes, 'engine'>>
   readonly ports: Pick<PortTable, 'reserve' | 'release'>
-  readonly checks: Pick<CheckMonitor, 'watch' | 'unwatch'>
+  readonly checks: Pick<CheckMonitor, 'watch' | 'unwatch' | 'shown'>
   /** Tasks are told this about their node. */
   readonly node: {
     readonly name: string
@@ -215,7 +215,7 @@ export class Performer {
       case 'stop-task':
         return this.#answer(effect.id, () => this.#trackStop(effect))
       case 'run-handoff':
-        return this.#answer(effect.id, () => runHandoff(runtimes, effect))
+        return this.#answer(effect.id, () => runHandoff(runtimes, checks, effect))
       case 'extend-lease':
         return this.#try(this.#world.guards.extend(effect.allocation, effect.until))
       case 'watch-checks':

@@ -224,7 +224,7 @@ export class CheckMonitor {
       if (isTurn) this.#tell(check, passing, '')
     } else if (isTurn || isPatienceOver(check)) {
       if (isTurn) await this.#options.beforeFailure?.(check.ref)
-      const output = await shownResult(check, result, this.#options)
+      const output = await this.shown(check, result)
       if (check.isWatched && (isTurn || output !== check.told)) this.#tell(check, passing, output)
     }
   }
@@ -235,18 +235,17 @@ export class CheckMonitor {
     check.patientSinceMs = performance.now()
     this.#options.onChange({ ...check.ref, check: check.index, passing, output })
   }
-}
 
-/** Without the values of the task's secrets nobody knows what to hide, so nothing is shown. */
-export async function shownResult(
-  { ref, secretVariables }: Pick<Watched, 'ref' | 'secretVariables'>,
-  result: CheckResult,
-  runtimes: Pick<Runtime, 'environment'>,
-): Promise<string> {
-  if (secretVariables.length === 0) return describe(result)
-  const env = await runtimes.environment(ref).catch(() => ({}))
-  const isKnown = secretVariables.every((variable) => Object.hasOwn(env, variable))
-  return isKnown ? describe(result, (text) => hideSecrets(text, { env, secretVariables })) : ''
+  /** Without the values of the task's secrets nobody knows what to hide, so nothing is shown. */
+  async shown(
+    { ref, secretVariables }: Pick<Watched, 'ref' | 'secretVariables'>,
+    result: CheckResult,
+  ): Promise<string> {
+    if (secretVariables.length === 0) return describe(result)
+    const env = await this.#options.environment(ref).catch(() => ({}))
+    const isKnown = secretVariables.every((variable) => Object.hasOwn(env, variable))
+    return isKnown ? describe(result, (text) => hideSecrets(text, { env, secretVariables })) : ''
+  }
 }
 
 const passed: CheckState = { passing: true, failures: 0 }

@@ -4,7 +4,7 @@ import type { Millis } from '../../../protocol/base/id.ts'
 import type { RunHandoff } from '../../../protocol/contract/effect.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import { timerMaxMs } from '../../base/timer.ts'
-import { shownResult } from './health.ts'
+import type { CheckMonitor } from './health.ts'
 import {
   type Runtime,
   RuntimeFailure,
@@ -38,14 +38,15 @@ export async function startTask(runtimes: Runtimes, task: TaskStart): Promise<Ta
 }
 
 export async function runHandoff(
-  runtimes: Pick<Runtime, 'exec' | 'environment'>,
+  runtimes: Runtimes,
+  checks: Pick<CheckMonitor, 'shown'>,
   { id, allocation, task, args }: RunHandoff,
 ): Promise<Event> {
   const ref = { allocation, task: task.name }
   const { exitCode, output } = await runtimes.exec(ref, [...task.handoff!, ...args], handoffMs)
   const secretVariables = [...secretVariablesOf(task), ...secretNamesOf(task)]
   const result = { passing: exitCode === 0, output: output.trim().split('\n').at(-1)! }
-  const shown = await shownResult({ ref, secretVariables }, result, runtimes)
+  const shown = await checks.shown({ ref, secretVariables }, result)
   return { type: 'handoff-ended', id, exitCode, output: shown }
 }
 

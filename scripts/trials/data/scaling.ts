@@ -85,7 +85,7 @@ async function running({ first }: Bed, name: string): Promise<Allocation[]> {
 async function requireRefusal(bed: Bed, name: string): Promise<void> {
   const ids = async (): Promise<string[]> => (await running(bed, name)).map(({ id }) => id)
   const before = await ids()
-  await assert.rejects(bed.say(`scale ${name} 1`), /refused/)
+  await assert.rejects(bed.say(`scale ${name} 1`), /refused: \w/)
   await bed.say(`scale ${name} 4 --wait ${patience}`)
   assert.deepEqual(await ids(), before)
 }

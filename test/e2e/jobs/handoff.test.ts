@@ -23,12 +23,14 @@ handoff.before(async () => {
     echo "$STARLING_SLOT $*" >> ${pathOf('calls')}
     [ "$1" = remove ] || exit 0
     [ "$2" -ge 2 ] || { echo "the data needs two instances"; exit 3; }
-    [ -e ${pathOf('moved')} ] || { echo "moving with $KEY"; exit 1; }`
+    [ -e ${pathOf('moved')} ] || { echo "moving with $(cat key)"; exit 1; }`
   const task = {
     name: 'main',
     process: { command: ['sleep', '3600'] },
-    env: { KEY: { secret: 'key' } },
-    files: [{ path: 'handoff.sh', text: script }],
+    files: [
+      { path: 'handoff.sh', text: script },
+      { path: 'key', text: '{starling.secret.key}' },
+    ],
     handoff: ['sh', 'handoff.sh'],
   }
   const update = { order: 'stop-first', minHealthyTime: '1s' }
