@@ -709,6 +709,7 @@ export interface Schemas {
       stopDelay?: string
       afterStart?: ReadonlyArray<string>
       beforeStop?: ReadonlyArray<string>
+      handoff?: ReadonlyArray<string>
       startsFirst?: boolean
       mayFinish?: boolean
       withoutEnv?: ReadonlyArray<"own" | "services" | "token">
@@ -1228,6 +1229,7 @@ export interface Schemas {
           stopDelay?: string
           afterStart?: ReadonlyArray<string>
           beforeStop?: ReadonlyArray<string>
+          handoff?: ReadonlyArray<string>
           startsFirst?: boolean
           mayFinish?: boolean
           withoutEnv?: ReadonlyArray<"own" | "services" | "token">
@@ -1724,6 +1726,7 @@ export interface Schemas {
         stopDelay?: string
         afterStart?: ReadonlyArray<string>
         beforeStop?: ReadonlyArray<string>
+        handoff?: ReadonlyArray<string>
         startsFirst?: boolean
         mayFinish?: boolean
         withoutEnv?: ReadonlyArray<"own" | "services" | "token">
@@ -2015,6 +2018,12 @@ export interface Schemas {
       }
       trouble?: string
       stage?: string
+      handoff?: {
+        action: "restart" | "remove" | "cancel"
+        count?: number
+        state: "pending" | "working" | "refused" | "done" | "interrupted"
+        message?: string
+      }
     }>
     cursor?: string
   }
@@ -2344,6 +2353,7 @@ export interface Schemas {
         stopDelay?: string
         afterStart?: ReadonlyArray<string>
         beforeStop?: ReadonlyArray<string>
+        handoff?: ReadonlyArray<string>
         startsFirst?: boolean
         mayFinish?: boolean
         withoutEnv?: ReadonlyArray<"own" | "services" | "token">
@@ -2918,6 +2928,12 @@ export interface Schemas {
     }
     trouble?: string
     stage?: string
+    handoff?: {
+      action: "restart" | "remove" | "cancel"
+      count?: number
+      state: "pending" | "working" | "refused" | "done" | "interrupted"
+      message?: string
+    }
   }
   LogLine: {
     at: number | null
@@ -4503,6 +4519,7 @@ export interface Schemas {
           stopDelay?: string
           afterStart?: ReadonlyArray<string>
           beforeStop?: ReadonlyArray<string>
+          handoff?: ReadonlyArray<string>
           startsFirst?: boolean
           mayFinish?: boolean
           withoutEnv?: ReadonlyArray<"own" | "services" | "token">

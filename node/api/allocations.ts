@@ -15,7 +15,7 @@ import {
 import { shownAllocation } from '../../protocol/contract/shown.ts'
 import type { AllocationView, ClusterView } from '../../protocol/contract/view.ts'
 import { conditionsSchema } from '../../protocol/records/condition.ts'
-import { handoffSchema } from '../../protocol/records/handoff.ts'
+import { handoffSchema } from '../../protocol/records/job/handoff.ts'
 import { roleSchema } from '../../protocol/records/job/role.ts'
 import { channelProtocol } from '../http/channels.ts'
 import { folder } from '../http/folder-parameter.ts'

@@ -1,6 +1,11 @@
 /** Follows the handoffs of a job's instances. */
 
-import { describeHandoff, handoffTaskOf } from '../../protocol/records/handoff.ts'
+import {
+  handoffTaskOf,
+  isStuck,
+  type OpenHandoff,
+  openHandoff,
+} from '../../protocol/records/job/handoff.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
@@ -10,20 +15,14 @@ import { hasEnded } from './ps.ts'
 import { type QuorumOptions, quorumQuery } from './quorum.ts'
 import { defaultTimeoutMs, type WaitOptions, waitFor } from './wait.ts'
 
-interface HandoffLine {
-  readonly text: string
-  readonly state: NonNullable<Allocation['handoff']>['state']
-}
-
 /** The instances that a scale-down has yet to remove. */
 export function surplusOf(count: number, all: readonly Allocation[]): Allocation[] {
   return all.filter((each) => each.slot >= count && !hasEnded(each))
 }
 
-/** Describes the handoff of the highest instance that has one. */
-export function handoffAmong(all: readonly Allocation[]): HandoffLine | undefined {
-  const { slot, handoff } = all.toSorted((a, b) => b.slot - a.slot).find((it) => it.handoff) ?? {}
-  return handoff && { text: `instance ${slot}: ${describeHandoff(handoff)}`, state: handoff.state }
+export function handoffAmong(count: number, all: readonly Allocation[]): OpenHandoff | undefined {
+  const oldestFirst = all.toSorted((a, b) => a.createdAt - b.createdAt)
+  return openHandoff(count, oldestFirst)
 }
 
 export function needsHandoff({ spec, count: before }: Job, count: number): boolean {
@@ -38,7 +37,9 @@ export async function undoIfRefused(
   options: WaitOptions & QuorumOptions,
 ): Promise<void> {
   const { id } = before
-  if (!needsHandoff(before, count)) return
+  const all = await client.list<Allocation>(`${jobPath(id)}/allocations`)
+  const isUnderWay = handoffAmong(count, all)?.count === count
+  if (!needsHandoff(before, count) && !isUnderWay) return
   const refusal = await refusalOfScaleDown(client, { id, count }, options.timeout)
   if (refusal === undefined) return
   await client.post(`${jobPath(id)}/scale`, { count: before.count }, quorumQuery(options))
@@ -54,9 +55,10 @@ async function refusalOfScaleDown(
   timeoutMs = defaultTimeoutMs,
 ): Promise<string | undefined> {
   const look = async () => {
-    const surplus = surplusOf(count, await client.list<Allocation>(`${jobPath(id)}/allocations`))
-    const line = handoffAmong(surplus.filter(({ handoff }) => handoff?.count === count))
-    const isDone = surplus.length === 0 || (line !== undefined && line.state !== 'pending')
+    const all = await client.list<Allocation>(`${jobPath(id)}/allocations`)
+    const open = handoffAmong(count, all)
+    const line = open?.count === count || open?.state === 'interrupted' ? open : undefined
+    const isDone = line ? line.state !== 'pending' : surplusOf(count, all).length === 0
     const text = line?.text ?? (isDone ? 'handoff done' : 'waiting for the handoff')
     return { text: `${id}: ${text}`, isDone, line }
   }
@@ -65,5 +67,5 @@ async function refusalOfScaleDown(
       `the scale-down continues; \`starling ps ${id}\` shows its progress`,
     ])
   })
-  return line?.state === 'refused' ? line.text : undefined
+  return line && isStuck(line) ? line.text : undefined
 }

@@ -26,7 +26,8 @@ export function addScale(program: Command): void {
       await undoIfRefused(client, before, body.count, options)
     }
     print(`${job} scaled to ${count}\n`)
-    if (hasVolumesOf('slot', before.spec) && !hasHandoff) print(aboutVolumes(before, body.count))
+    const movesData = hasHandoff && body.count > 0 && before.count > 0
+    if (hasVolumesOf('slot', before.spec) && !movesData) print(aboutVolumes(before, body.count))
     if (!options.wait) return
     // The command starts faster without the code for waiting.
     const { waitForJob } = await import('./wait-job.ts')

@@ -4,7 +4,7 @@
  */
 
 import { answeredReason } from '../../protocol/records/cause.ts'
-import { handoffTaskOf } from '../../protocol/records/handoff.ts'
+import { handoffTaskOf, isStuck } from '../../protocol/records/job/handoff.ts'
 import { minHealthyMs } from '../../protocol/records/job/update.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job, Why } from '../api/jobs.ts'
@@ -64,10 +64,10 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     const allocations = await client.list<Allocation>(`${jobPath(id)}/allocations`)
     const failure = anyVersion ? undefined : rolloutFailure(job)
     if (failure !== undefined) throw failure
-    const handoff = handoffAmong(allocations)
-    if (handoffAmong(surplusOf(job.count, allocations))?.state === 'refused')
-      throw new CommandFailure(`${id} cannot be scaled to ${job.count}: ${handoff!.text}`, [
-        'the handoff is retried until you raise the count again',
+    const handoff = handoffAmong(job.count, allocations)
+    if (handoff?.count === job.count && isStuck(handoff))
+      throw new CommandFailure(`${id} cannot be scaled to ${job.count}: ${handoff.text}`, [
+        `\`starling scale ${id} ${handoff.slot + 1}\` cancels the scale-down`,
       ])
     const lacksRequired =
       isRequired !== undefined &&
@@ -199,7 +199,7 @@ function isUp(job: Job, all: readonly Allocation[], proven: number, passedMs: nu
   const wanted = isEarly ? Math.max(1, job.count) : job.count
   const isChanging = all.some(({ state }) => ['pending', 'starting', 'stopping'].includes(state))
   const isHandingOff =
-    handoffTaskOf(job.spec) && (handoffAmong(all) ?? surplusOf(job.count, all)[0])
+    handoffTaskOf(job.spec) && (handoffAmong(job.count, all) ?? surplusOf(job.count, all)[0])
   return job.waiting === 0 && proven >= wanted && !isChanging && !isHandingOff
 }
 

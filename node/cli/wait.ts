@@ -91,9 +91,11 @@ export async function waitUntilDrained(
     const kept = volumes.filter((each) => each.node === name && each.state === 'free').length
     const data = kept === 0 ? '' : `; volumes remaining: ${kept} (see \`starling volumes\`)`
     if (left.length + moving.length === 0) return { text: `${node}: drained${data}`, isDone: true }
+    const waiting = left.find((each) => each.handoff)
+    const handoff = waiting === undefined ? '' : `; ${waiting.id}: ${waiting.stage}`
     const copied = moving.length === 0 ? '' : `; volumes being copied: ${moving.length}`
     return {
-      text: `${node}: ${counted(left.length, 'instance')} remaining${of}${copied}`,
+      text: `${node}: ${counted(left.length, 'instance')} remaining${of}${copied}${handoff}`,
       isDone: false,
     }
   }

@@ -209,7 +209,7 @@ export function shownAllocation(
     ...(cause && { reason: body.reason!, cause }),
     ...(trouble !== undefined && { trouble }),
     ...(stage !== undefined && { stage }),
-    ...(body.handoff && stage !== undefined && { handoff: body.handoff }),
+    ...(body.handoff && { handoff: body.handoff }),
   }
 }
 

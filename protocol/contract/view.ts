@@ -9,6 +9,7 @@ import type { MovedAddress } from '../discovery/service-addresses.ts'
 import type { Indexes, IndexKind, TermIndex } from '../placement/state/job-index.ts'
 import type { AllocationBody } from '../records/allocation.ts'
 import type { DocumentBody } from '../records/document.ts'
+import type { OpenHandoff } from '../records/job/handoff.ts'
 import type { Images, ResolvedImages } from '../records/job/images.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import type { Resources } from '../records/job/resources.ts'
@@ -235,6 +236,8 @@ export interface JobView extends JobCounts {
   images?: Images | undefined
   /** Set if instances of the version that runs have different images. For a person. */
   mixedImages?: string | undefined
+  /** The handoff that an update, drain or scale-down waits for. */
+  handoff?: OpenHandoff
   /** The newest deployment; undefined for a job that is no service. */
   deployment?: DeploymentView | undefined
   /**

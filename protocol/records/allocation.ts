@@ -28,8 +28,8 @@ import {
 } from '../base/schema.ts'
 import { type Cause, causeSchema, readReason } from './cause.ts'
 import { type Condition, conditionsSchema, disablingCondition } from './condition.ts'
-import { describeHandoff, type Handoff, handoffSchema } from './handoff.ts'
 import { hostPorts } from './host-ports.ts'
+import { describeHandoff, type Handoff, handoffSchema } from './job/handoff.ts'
 import { type Images, imagesSchema } from './job/images.ts'
 import {
   type Reservation,

@@ -1,7 +1,7 @@
 /**
  * Decides when a host writes its list. All nodes apply each list, so the whole cluster has one budget for them.
  *
- * A host first gathers changes. In a large cluster it then draws a back-off that would keep the budget if all hosts were
+ * A host first gathers changes. In a large cluster it then draws a back-off that would fit the budget if all hosts were
  * busy. It shortens that back-off by the part of the budget that it sees unused. So the delay follows the number of
  * hosts with changes, and not the size of the cluster.
  */

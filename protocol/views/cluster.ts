@@ -29,6 +29,7 @@ import { type BatchEnd, endOfBatch } from '../placement/job/batch-end.ts'
 import { newestVersionOf } from '../placement/job/deployment.ts'
 import { describeMixedImages } from '../placement/job/images.ts'
 import { isCurrent, type Job, jobRevision } from '../placement/job/job.ts'
+import { openHandoffOf } from '../placement/job/open-handoff.ts'
 import { minHealthyOf } from '../placement/job/update-policy.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
@@ -407,7 +408,11 @@ function viewJob(job: Job, sources: Sources): JobView {
   const isLost = lossOf(sources)
   const { inventory } = sources.placement
   const placed = inventory.allocationsOf(job.id)
-  const present = placed.filter((each) => !isLost(each))
+  // An instance that is being removed must not make up for a missing one.
+  const isSurplus = ({ body }: Placed): boolean =>
+    body.handoff !== undefined && body.slot >= job.count
+  const present = placed.filter((each) => !isLost(each) && !isSurplus(each))
+  const handoff = openHandoffOf(job, placed)
   const { begun, ...summary } = summaryOf(job, sources) ?? countAllocations(job, present, sources)
   const { live, healthy } = summary
   const complete = countComplete(job, placed)
@@ -434,6 +439,7 @@ function viewJob(job: Job, sources: Sources): JobView {
     deployment: viewLatestDeployment(job, sources.replica, present),
     schedule: viewSchedule(job, scheduleSources(sources)),
     quarantine: viewQuarantine(job, sources),
+    ...(handoff && { handoff }),
     ...summary,
     complete,
     failed,

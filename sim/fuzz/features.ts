@@ -147,7 +147,7 @@ export function handoffs(dice: Dice): object[] {
     count: '2..4',
     cpu: '20..80',
     handoff: seconds(dice, 0, 8),
-    fields: { update: update(dice, { order: 'stop-first' }) },
+    fields: { update: update(dice, { order: 'stop-first', parallel: 1 }) },
     ...oneOf<object>(dice, {}, { singleton: true }),
   }
   return changing(dice, 'handoffs', job, { submit: 0, scale: 3, edit: 1, delete: 0 })

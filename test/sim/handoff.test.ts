@@ -134,6 +134,38 @@ handoff('a user can always stop an instance, or all of them', () => {
   assert.equal(cluster.slots(), [])
 })
 
+handoff('a user can get an update past a broken handoff', () => {
+  const cluster = new Cluster(['wait', '9999999'])
+  const { version } = cluster.submit({ tasks: [{ ...cluster.task, handoff: ['true'] }] }, 7)
+  cluster.ask({ type: 'stop-allocation', allocation: cluster.bodyOf(0).id }, 5)
+  assert.is(cluster.bodyOf(0).version, version)
+})
+
+handoff('a task that crashes during its removal is restarted', () => {
+  const cluster = new Cluster(['wait', '20000'], { restart: { attempts: 0 } })
+  const [host, { id: allocation }] = [cluster.hostOf(2), cluster.bodyOf(2)]
+  cluster.scale(2, 3)
+  host.runtime.remove(allocation)
+  const reason = { code: 'exited', message: 'exited with 1' }
+  host.receive({ type: 'task-exited', allocation, task: 'main', exitCode: 1, reason })
+  cluster.run(60 * second)
+  cluster.assertLog(['2 remove 2', '2 stop'])
+})
+
+const ends = {
+  working: (host) => host.powerOff(),
+  interrupted: (host) => host.receive({ type: 'leave-requested', keepTasks: false }),
+}
+for (const [state, end] of Object.entries(ends))
+  handoff(`a removal that is ${state} when its node goes stays open, and the next waits`, () => {
+    const cluster = new Cluster(['wait', '50000'])
+    cluster.scale(1, 3)
+    end(cluster.hostOf(2))
+    cluster.run(90 * second)
+    const { handoff: open, healthy } = cluster.up()[0].core.view().job('db')
+    assert.equal([open.slot, open.state, healthy, cluster.slots()], [2, state, 1, [0, 1]])
+  })
+
 handoff('an instance that has data and does not run cannot be scaled away', () => {
   const cluster = new Cluster(['true'])
   cluster.hostOf(2).powerOff()
@@ -156,7 +188,13 @@ handoff('the update that adds a handoff has to end before a scale-down', () => {
 handoff('a handoff that could not be enforced is refused', () => {
   const cluster = new Cluster(['true'])
   const { task } = cluster
-  const wrong = [{ volumes: [] }, { type: 'batch' }, { tasks: [task, { ...task, name: 'other' }] }]
+  const wrong = [
+    { volumes: [] },
+    { update: { parallel: 2 } },
+    { autoscale: { min: 1, max: 3, cpu: 50 } },
+    { type: 'batch' },
+    { tasks: [task, { ...task, name: 'other' }] },
+  ]
   for (const fields of wrong) assert.match(cluster.submit(fields).problem.issues[0].path, 'handoff')
 })
 

@@ -4,14 +4,16 @@
  * The host sees a scale-down by itself. For a restart it ignores the steward's stop requests, which are repeated, until
  * the command has succeeded. So the stop always rests on a current decision of the steward.
  */
+
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, EffectId, Millis } from '../../base/id.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
-import { type Handoff, handoffMessageMax, handoffTaskOf } from '../../records/handoff.ts'
+import { type Handoff, handoffMessageMax, handoffTaskOf } from '../../records/job/handoff.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
-import { madeWayForChange } from '../job/stop-reasons.ts'
+import { openHandoffOf } from '../job/open-handoff.ts'
+import { madeWayForChange, stopCodeOf } from '../job/stop-reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { StopRequest } from '../state/message.ts'
@@ -38,6 +40,7 @@ interface Progress {
   nextRunAt: Millis
   /** Until then the steward is taken to want a restart. */
   askedUntil: Millis
+  asked?: StopRequest
   /** Until then the last success allows a restart. */
   allowedUntil: Millis
 }
@@ -52,14 +55,22 @@ export class Handoffs {
     this.#init = init
   }
 
-  /** An unhealthy instance never waits, because the restart may be what it needs. */
-  delaysRestart(runner: AllocationRunner, request: StopRequest, now: Millis): boolean {
+  /**
+   * Returns the request to follow now, or undefined if the stop has to wait. An unhealthy instance never waits, because
+   * the restart may be what it needs.
+   */
+  admit(runner: AllocationRunner, request: StopRequest, now: Millis): StopRequest | undefined {
     const { id, healthy, handoff } = runner.body
-    if (!healthy || !this.#taskOf(runner) || !madeWayForChange(request)) return false
+    if (!healthy || !this.#taskOf(runner)) return request
     const progress = this.#progressOf(id)
-    if (handoff?.action === 'restart' && now < progress.allowedUntil) return false
+    // A user skips the handoff. With any other reason than the steward's, the slot would get its old version back.
+    if (stopCodeOf(request) === 'stopped-by-user' && now < progress.askedUntil)
+      return progress.asked
+    const isAllowed = handoff?.action === 'restart' && now < progress.allowedUntil
+    if (isAllowed || !madeWayForChange(request)) return request
+    progress.asked = request
     progress.askedUntil = now + this.#twoRequestsMs
-    return true
+    return undefined
   }
 
   /** Whether the allocation keeps a slot that its job no longer has. */
@@ -77,7 +88,7 @@ export class Handoffs {
     if (this.#progress.get(id)?.running !== undefined && !runner.isStopping) return undefined
     if (goal === undefined) {
       this.forget(id)
-      runner.setHandoff(undefined)
+      runner.setHandoff(this.#interruptionOf(runner))
       return undefined
     }
     const progress = this.#progressOf(id)
@@ -108,13 +119,21 @@ export class Handoffs {
     progress.allowedUntil = allowsRestart ? now + this.#twoRequestsMs : 0
     progress.nextRunAt = Math.max(progress.allowedUntil, now + this.#init.config.waitingRetryMs)
     const state = isDone ? 'done' : result.exitCode === refusedExitCode ? 'refused' : 'working'
-    const message = result.output.slice(0, handoffMessageMax).toWellFormed()
-    runner.setHandoff({ ...handoff!, state, message })
+    runner.setHandoff({ ...handoff!, state, message: shortened(result.output) })
     return true
   }
 
   forget(id: AllocationId): void {
     this.#progress.delete(id)
+  }
+
+  /** The record of an instance that ends during its removal says so, unless a user wanted that. */
+  #interruptionOf(runner: AllocationRunner): Handoff | undefined {
+    const reason = runner.plannedEnd?.reason
+    if (!reason || reason.code === 'stopped-by-user' || reason.code === 'scaled-down')
+      return undefined
+    const removal = this.#removalOf(runner)
+    return removal && { ...removal, state: 'interrupted', message: shortened(reason.message) }
   }
 
   #goalOf(runner: AllocationRunner, now: Millis): Goal | undefined {
@@ -141,10 +160,12 @@ export class Handoffs {
     // The next agent would not know that there is something to cancel.
     if (!context.canPersist()) return 'the node cannot write to its disk'
     if (action !== 'remove') return undefined
-    const highest = inventory
-      .allocationsOf(body.job)
-      .findLast((each) => !isEnded(each.body.state) && isPresent(context.stateOf(each.member)))
-    const slot = highest?.body.slot ?? 0
+    const all = inventory.allocationsOf(body.job)
+    const highest = all.findLast(
+      (each) => !isEnded(each.body.state) && isPresent(context.stateOf(each.member)),
+    )
+    const unfinished = openHandoffOf(inventory.job(body.job)!, all)
+    const slot = Math.max(highest?.body.slot ?? 0, unfinished?.slot ?? 0)
     return slot > body.slot ? `waiting for instance ${slot}` : undefined
   }
 
@@ -161,4 +182,8 @@ export class Handoffs {
     if (!this.#progress.has(id)) this.#progress.set(id, fresh)
     return this.#progress.get(id)!
   }
+}
+
+function shortened(message: string): string {
+  return message.slice(0, handoffMessageMax).toWellFormed()
 }

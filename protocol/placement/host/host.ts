@@ -138,8 +138,9 @@ export class Host {
   onStopRequest(request: StopRequest, now: Millis, out: EffectSink): void {
     const runner = this.allocations.roster.get(request.allocation)
     if (isOutdated(request, runner?.body, this.#inventory)) return
-    if (runner !== undefined && !this.allocations.handoffs.delaysRestart(runner, request, now)) {
-      runner.stop({ state: 'complete', reason: readReason('stop', request) }, now)
+    const admitted = runner && this.allocations.handoffs.admit(runner, request, now)
+    if (runner !== undefined && admitted !== undefined) {
+      runner.stop({ state: 'complete', reason: readReason('stop', admitted) }, now)
       if (request.isKill) runner.kill()
     }
     this.allocations.touch(request.allocation)

@@ -9,7 +9,7 @@ import { limits } from '../../base/limits.ts'
 import type { WhyCandidate, WhySlot, WhyView } from '../../contract/view.ts'
 import { isLive, stageOf, troubleOf, unfinishedTasks } from '../../records/allocation.ts'
 import { readReason } from '../../records/cause.ts'
-import { describeHandoff } from '../../records/handoff.ts'
+import { describeHandoff } from '../../records/job/handoff.ts'
 import { hasOnlyRuns } from '../../records/job/job.ts'
 import { add } from '../../records/job/resources.ts'
 import type { Reason } from '../../records/reasons.ts'
@@ -19,6 +19,7 @@ import { describeRefusal } from '../fit/feasibility.ts'
 import { nameOfNewest } from '../job/deployment.ts'
 import { holdOf, isHeld } from '../job/held-instances.ts'
 import type { Job } from '../job/job.ts'
+import { openHandoffOf } from '../job/open-handoff.ts'
 import { nodeLost } from '../job/run-end.ts'
 import { changedSettings, newValuesOf, type Setting } from '../job/settings.ts'
 import { isHashOf, withoutSettings } from '../job/spec-hash.ts'
@@ -108,6 +109,7 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     runsNote(facts) ??
     facts.plan.missing ??
     facts.plan.explain ??
+    handoffNote(facts) ??
     contested ??
     (first && facts.keptFrom?.(first.slot)) ??
     stuckBecause(facts, slots) ??
@@ -129,6 +131,11 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
     ...isolated,
     slots,
   }
+}
+
+function handoffNote({ job, allocations }: WhyFacts): Reason | undefined {
+  const open = openHandoffOf(job, allocations)
+  return open && { code: 'handoff', message: open.text }
 }
 
 function runsNote({ job, awaitedRuns }: WhyFacts): Reason | undefined {

@@ -16,13 +16,15 @@ export interface EndRule {
 export function endRuleOf(
   task: TaskStatus,
   spec: JobSpec | undefined,
-  body: Pick<AllocationBody, 'tries' | 'tasks'>,
+  body: Pick<AllocationBody, 'tries' | 'tasks' | 'handoff'>,
 ): EndRule {
   const role = roleOf(task)
   const isBatch = spec?.type === 'batch'
   const runsToEnd = role === 'main' ? isBatch || mayFinish(task, spec, body) : role !== 'sidecar'
   const always = (restart: RestartPolicy) => ({ runsToEnd, restart, restartUnstarted: restart })
   if (spec === undefined || role === 'last') return always(neverRestart)
+  // Nobody would replace an instance that is being removed.
+  if (body.handoff?.action === 'remove') return always({ ...restartPolicy(spec), attempts: null })
   if (!isBatch) return always(restartPolicy(spec))
   // The work goes on without it, and the repeats of a batch are for its work.
   if (role === 'sidecar') return always({ ...restartPolicy(spec), attempts: null })

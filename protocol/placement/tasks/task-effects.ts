@@ -93,7 +93,9 @@ function graceOf({ spec }: TaskRun): Millis {
   return spec === undefined ? stopGraceDefaultMs : durationMs(spec.stopGrace)
 }
 
-function needsWatch({ checks, files = [], docker }: TaskSpec): boolean {
+function needsWatch({ checks, files = [], docker, handoff }: TaskSpec): boolean {
+  // The driver knows which secrets to hide in an output only for a watched task.
+  if (handoff !== undefined) return true
   return checks.length > 0 || files.some(followsChanges) || hasLiveDirectories(docker)
 }
 

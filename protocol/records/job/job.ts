@@ -22,12 +22,12 @@ import {
   vouchable,
   withDefault,
 } from '../../base/schema.ts'
-import { checkHandoff } from '../handoff.ts'
 import { autoscaleSchema } from './autoscale.ts'
 import { batchSchema } from './batch.ts'
 import { affinitySchema, constraintSchema, spreadSchema } from './constraint.ts'
 import { afterSchema, needsSchema } from './dependencies.ts'
 import { duration } from './duration.ts'
+import { checkHandoff } from './handoff.ts'
 import type { Images } from './images.ts'
 import { jobIdSchema } from './job-id.ts'
 import { networkRulesSchema } from './network.ts'

@@ -1,4 +1,4 @@
-/** A data service grows, shrinks and restarts, with the mesh and process isolation. Its client must not fail a write. */
+/** A data service grows, shrinks and restarts, with the mesh and process isolation. No write may fail. */
 
 import assert from 'node:assert/strict'
 import { chmodSync } from 'node:fs'

@@ -77,6 +77,18 @@ handoff('a scale-down shows its progress without secrets, and survives the agent
   assert.equal(await running(), before.slice(0, 2))
 })
 
+handoff('an eviction cannot skip it, and a stuck scale-down is reported', async () => {
+  const pods = '/api/v1/namespaces/default/pods'
+  const { name } = (await agent.get(pods)).items[0].metadata
+  const eviction = await agent.request('POST', `${pods}/${name}/eviction`, { metadata: { name } })
+  assert.is(eviction.status, 429)
+  await agent.request('POST', '/v1/jobs/store/scale', { count: 1 })
+  for (const words of ['why store', 'doctor'])
+    await says(agent, words, /instance\s+1:\s+handoff\s+\(remove\)\s+refused/)
+  assert.is((await starling(agent, 'scale store 1')).code, 1)
+  await said(agent, 'scale store 2 --wait')
+})
+
 handoff('a restart asks each instance', async () => {
   writeFileSync(pathOf('calls'), '')
   await said(agent, 'restart store --wait')

@@ -1,11 +1,13 @@
 /** Deletes objects: one, all that a selector finds, or a namespace with everything in it. */
 
 import { stampAt } from '../../../../protocol/base/id.ts'
+import { handoffTaskOf } from '../../../../protocol/records/job/handoff.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Json } from '../../shared/json.ts'
 import { hasRulesFor } from '../admission/rules.ts'
 import { requireBudget } from '../kinds/budgets.ts'
 import { planDeletion } from '../kinds/deletion.ts'
+import type { HeldPod } from '../kinds/pods.ts'
 import type { Held } from '../kinds/resource.ts'
 import { currentResources } from '../kinds/resources.ts'
 import { builtInKind } from '../objects/groups.ts'
@@ -111,6 +113,12 @@ export async function deleteSelected(call: Call): Promise<Fields> {
   }
 }
 
+/** An eviction promises a safe stop, but would skip the handoff. */
+function refuseHandoff({ instance }: HeldPod): void {
+  if (instance.allocation?.body.healthy && handoffTaskOf(instance.job) !== undefined)
+    throw withCode(429, 'Cannot evict a pod with a handoff command. Use `starling drain`.')
+}
+
 /** Deletes a pod, unless that would leave fewer healthy ones than a disruption budget asks for. */
 export function evict(call: Call): Promise<Fields> {
   const options = checked(objectIn(call).deleteOptions ?? {})
@@ -122,6 +130,7 @@ export function evict(call: Call): Promise<Fields> {
     isDryRun: isDryRun(call, options.dryRun),
     decide(state, held) {
       if (held === undefined) throw notFound(call.resource, call.name!)
+      refuseHandoff(held as HeldPod)
       return { ...removal(call, state, held, options, requireBudget(state, held.object)), answer }
     },
     // `kubectl drain` retries only after a 429.

@@ -1,8 +1,9 @@
 /** These rules find versions of jobs that the cluster has stopped, or whose instances differ. */
+import { isStuck } from '../../../../protocol/records/job/handoff.ts'
 import { type Facts, type Finding, findingsMax } from './facts.ts'
 import { problem, type Rule, warning } from './rule.ts'
 
-export const jobRules: readonly Rule[] = [quarantines, failedVersions, mixedImages]
+export const jobRules: readonly Rule[] = [quarantines, failedVersions, mixedImages, stuckHandoffs]
 
 function quarantines({ jobs = [] }: Facts): Finding[] {
   // A run that was dispatched has the quarantine of its job.
@@ -18,6 +19,19 @@ function quarantines({ jobs = [] }: Facts): Finding[] {
           ),
         },
   )
+  return findings.slice(0, findingsMax)
+}
+
+function stuckHandoffs({ jobs = [] }: Facts): Finding[] {
+  const findings = jobs.flatMap(({ id, handoff }) => {
+    if (handoff === undefined || !isStuck(handoff)) return []
+    const finding = warning(
+      'handoff-stuck',
+      `The scale-down of the job ${id} cannot finish: ${handoff.text}.`,
+      `Run \`starling scale ${id} ${handoff.slot + 1}\`. Fix the cause, and then scale down again.`,
+    )
+    return { ...finding, job: id }
+  })
   return findings.slice(0, findingsMax)
 }
 

@@ -1,9 +1,9 @@
 /** A task's `handoff` command prepares a planned stop. The allocation's record says how far that is. */
-import { type Infer, literal, natural, object, optional, text } from '../base/schema.ts'
-import type { JobSpec } from './job/job.ts'
-import { roleOf } from './job/role.ts'
-import type { TaskSpec } from './job/task.ts'
-import { hasKeptVolumes } from './job/volume.ts'
+import { type Infer, literal, natural, object, optional, text } from '../../base/schema.ts'
+import type { JobSpec } from './job.ts'
+import { roleOf } from './role.ts'
+import type { TaskSpec } from './task.ts'
+import { hasKeptVolumes } from './volume.ts'
 
 export const handoffMessageMax = 200
 
@@ -13,8 +13,8 @@ export const handoffSchema = object(
     action: literal('restart', 'remove', 'cancel'),
     /** Of a removal: how many instances remain. */
     count: optional(natural),
-    /** `pending` until the command has ended for the first time. */
-    state: literal('pending', 'working', 'refused', 'done'),
+    /** `pending` until the first run has ended. `interrupted` if the instance ended during a removal. */
+    state: literal('pending', 'working', 'refused', 'done', 'interrupted'),
     /** The last line of the command's output. */
     message: optional(text({ max: handoffMessageMax })),
   },
@@ -33,9 +33,35 @@ export function describeHandoff({ action, state, message }: Handoff): string {
   return message ? `${subject}: ${message}` : subject
 }
 
+export interface OpenHandoff extends Handoff {
+  readonly slot: number
+  /** For a person. */
+  readonly text: string
+}
+
+interface Instance {
+  readonly slot: number
+  readonly handoff?: Handoff | undefined
+}
+
+/** Returns the handoff of the highest slot that has one. The instances of a slot are given oldest first. */
+export function openHandoff(count: number, all: readonly Instance[]): OpenHandoff | undefined {
+  const latest = [...new Map(all.map(({ slot, handoff }) => [slot, handoff]))]
+  for (const [slot, handoff] of latest.sort(([a], [b]) => b - a)) {
+    if (handoff === undefined || (handoff.state === 'interrupted' && slot < count)) continue
+    return { ...handoff, slot, text: `instance ${slot}: ${describeHandoff(handoff)}` }
+  }
+  return undefined
+}
+
+/** Whether a scale-down needs a person. */
+export function isStuck({ action, state }: Handoff): boolean {
+  return action === 'remove' && (state === 'refused' || state === 'interrupted')
+}
+
 /** An instance that is replaced while it runs stops as a duplicate, and that must never wait. */
 export function checkHandoff(
-  job: Pick<JobSpec, 'type' | 'tasks' | 'update' | 'volumes' | 'singleton'>,
+  job: Pick<JobSpec, 'type' | 'tasks' | 'update' | 'volumes' | 'singleton' | 'autoscale'>,
   path: string,
   complain: (path: string, message: string) => void,
 ): void {
@@ -47,5 +73,7 @@ export function checkHandoff(
     else if (roleOf(task) !== 'main') complain(field, 'is only for a main task')
     else if (task !== handoffTaskOf(job)) complain(field, 'is allowed in only one task')
     else if (!stopsFirst) complain(field, 'needs a persistent volume, or update.order: stop-first')
+    else if (job.update.parallel > 1) complain(field, 'needs update.parallel: 1')
+    else if (job.autoscale) complain(field, 'cannot be combined with autoscale')
   }
 }
