@@ -123,6 +123,13 @@ function stoppedEnd({ kill }: Task, { startedAt }: TaskStatus, { code, message }
   if (kill) return { ...killed, message: 'Command terminated, as the framework has asked' }
   if (code === 'node-leaving')
     return { ...killed, ...byAgent, state: 'TASK_GONE', reason: 'REASON_AGENT_REMOVED' }
+  if (code === 'disk-evicted' || code === 'volume-full')
+    return {
+      ...killed,
+      ...byAgent,
+      state: 'TASK_FAILED',
+      reason: 'REASON_CONTAINER_LIMITATION_DISK',
+    }
   if (code === 'drain-deadline' || code === 'drained')
     return { ...killed, ...byAgent, reason: 'REASON_AGENT_DRAINING' }
   return killed

@@ -8,6 +8,8 @@ import type { Launched } from './scheduler.ts'
 export interface Life {
   readonly beganUs: number
   endedUs?: number
+  /** The last eviction on its machine before its end. */
+  evictedUs?: number
 }
 
 export interface Truth {
@@ -52,7 +54,10 @@ export class Truths {
       onChange?.(task, change)
       const lives = this.#lives.get(task.job) ?? []
       if (change === 1) this.#lives.set(task.job, [...lives, { beganUs: machine.nowUs }])
-      else if (lives.length > 0) lives.at(-1)!.endedUs = machine.nowUs
+      else if (lives.length > 0) {
+        lives.at(-1)!.endedUs = machine.nowUs
+        lives.at(-1)!.evictedUs = machine.runtime.evictedUs
+      }
     }
   }
 }
@@ -80,7 +85,9 @@ export function* wrongsOf(launched: Launched, truth: Truth): Generator<string> {
   }
   if (life && life.endedUs === undefined) yield `it runs on after ${end.state}`
   if (end.state === 'TASK_FINISHED' && !ranItsTime) yield 'TASK_FINISHED is invented'
-  // A simulated task fails only at its start.
+  const wasEvicted = (life?.evictedUs ?? -1) >= launched.atUs
+  if (wasEvicted && end.reason === 'REASON_CONTAINER_LIMITATION_DISK') return
+  // Otherwise a simulated task fails only at its start.
   if (end.state === 'TASK_FAILED' && ranItsTime) yield 'TASK_FAILED is invented'
   if (end.state === 'TASK_DROPPED' && life) yield 'it was started in spite of TASK_DROPPED'
   if (wasTroubled || !life || end.reason === 'REASON_CONTAINER_LAUNCH_FAILED') return

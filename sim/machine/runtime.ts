@@ -100,6 +100,8 @@ export class TaskRuntime {
   failedPpm = 5000
   /** The mean time until a task crashes; 0 means never. */
   crashMeanUs = 0
+  /** When a fault last evicted the tasks. */
+  evictedUs = -1
   readonly counts = { started: 0, refused: 0, unknown: 0, exited: 0, crashed: 0, unwatched: 0 }
   /** Called when a task begins (1) or ends (-1) to run. */
   onChange: ((task: RunningTask, change: 1 | -1) => void) | undefined

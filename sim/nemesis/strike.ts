@@ -342,6 +342,7 @@ function changeAddress({ tally }: Scene, machine: Machine): Undo {
 function evict({ tally }: Scene, machine: Machine): Undo {
   if (!machine.isUp) return () => {}
   const reason = { code: 'disk-evicted', message: 'evicted for using up the disk' } as const
+  machine.runtime.evictedUs = machine.nowUs
   for (const { body } of machine.core.view().allocations({ member: machine.id })) {
     if (body.state === 'running') tally.effect++
     machine.receive({ type: 'eviction-requested', allocation: body.id, reason })

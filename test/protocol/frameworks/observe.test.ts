@@ -1,10 +1,12 @@
 /** Which update follows from the end of a task, and from its checks. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { newsOf } from '../../../protocol/frameworks/observe.ts'
 import type { Task } from '../../../protocol/frameworks/records.ts'
 import type { Status } from '../../../protocol/frameworks/status.ts'
 import type { AllocationBody, TaskStatus } from '../../../protocol/records/allocation.ts'
+import { reasonFields } from '../../../protocol/records/cause.ts'
 
 const observe = suite('protocol/frameworks/observe')
 
@@ -45,6 +47,14 @@ for (const [exitCode, reason, by, told] of ends)
     const body = { reason: by === 'itself' ? `main: ${reason}` : reason }
     assert.equal(news({ state: 'exited', exitCode, reason }, body, {}), [told])
   })
+
+observe('a task that is evicted for its disk usage has failed', () => {
+  for (const code of ['disk-evicted', 'volume-full']) {
+    const part = { state: 'exited', exitCode: 137, ...reasonFields({ code, message: 'no space' }) }
+    const told = news(part, { reason: 'no space' }, {})
+    assert.equal(told, ['TASK_FAILED REASON_CONTAINER_LIMITATION_DISK'])
+  }
+})
 
 observe('a task that ends with 0 because it is killed has not finished', () => {
   const part = { state: 'exited', exitCode: 0 } as const
