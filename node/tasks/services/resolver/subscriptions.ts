@@ -37,6 +37,12 @@ interface Subscription {
   isStored?: boolean
 }
 
+interface Heard {
+  readonly answers?: Answer[]
+  /** When they came, if the search went on after that. */
+  readonly at?: number
+}
+
 export interface HeardAnswer extends Answer {
   readonly isLive: boolean
   /** The time since a holder has confirmed it. */
@@ -174,7 +180,7 @@ export class Subscriptions {
     const tags = tagsOf(asked)
     if ([...asked.values()].every(({ isConfirmed }) => isConfirmed))
       this.#waiting.set(shard, interrupt)
-    let answers =
+    const direct =
       holder === undefined || !this.#isCandidate(holder, shard)
         ? undefined
         : await this.#init.ask(holder, tags, AbortSignal.any([signal, interrupt.signal]))
@@ -182,10 +188,12 @@ export class Subscriptions {
     if (interrupt.signal.aborted) return
     // The records of a job can serve during the search.
     const isOfJob = shard !== allServices
-    if (isOfJob && holder !== undefined && answers === undefined) this.#note(asked, undefined)
-    answers ??= await this.#askAnother(shard, [...asked.keys()], signal)
+    if (isOfJob && holder !== undefined && direct === undefined) this.#note(asked, undefined)
+    const { answers, at }: Heard = direct
+      ? { answers: direct }
+      : await this.#askAnother(shard, [...asked.keys()], signal)
     if (signal.aborted) return
-    this.#note(asked, answers)
+    this.#note(asked, answers, at)
     if (answers?.some(isStale)) {
       this.#holder.delete(shard)
       return { requeueAfterMs: staleRestMs }
@@ -198,27 +206,27 @@ export class Subscriptions {
     return { requeueAfterMs: Math.min(retryMs + silentMs / 10, retryMaxMs) }
   }
 
-  async #askAnother(
-    shard: string,
-    names: readonly string[],
-    signal: AbortSignal,
-  ): Promise<Answer[] | undefined> {
-    const { dht, ask } = this.#init
+  async #askAnother(shard: string, names: readonly string[], signal: AbortSignal): Promise<Heard> {
+    const { dht, ask, timers } = this.#init
     const failed = this.#holder.get(shard)
     this.#holder.delete(shard)
-    let stale: Answer[] | undefined
+    let stale: Heard = {}
     for await (const member of dht.findProviders(shard, signal)) {
       if (member === failed || !this.#isCandidate(member, shard)) continue
       const answers = await ask(member, new Map(names.map((name) => [name, ''])), signal)
-      if (answers?.some(isStale)) stale = answers
-      if (answers === undefined || answers === stale) continue
+      if (answers?.some(isStale)) stale = { answers, at: timers.now() }
+      if (answers === undefined || answers === stale.answers) continue
       this.#holder.set(shard, member)
-      return answers
+      return { answers }
     }
     return stale
   }
 
-  #note(asked: ReadonlyMap<string, Subscription>, answers: readonly Answer[] | undefined): void {
+  #note(
+    asked: ReadonlyMap<string, Subscription>,
+    answers: readonly Answer[] | undefined,
+    at?: number,
+  ): void {
     const now = this.#init.timers.now()
     const news = new Map(answers?.map((answer) => [answer.name, answer]))
     let hasChanged = news.size > 0
@@ -230,7 +238,7 @@ export class Subscriptions {
       hasChanged ||= subscription.isConfirmed !== isConfirmed || isExpired
       subscription.isConfirmed = isConfirmed
       if (isConfirmed)
-        Object.assign(subscription, { heardAt: now, isStored: false }, answer && { answer })
+        Object.assign(subscription, { heardAt: at ?? now, isStored: false }, answer && { answer })
       if (isExpired) this.remove(name)
     }
     if (news.size > 0) this.#saves.enqueue('', saveMs)
