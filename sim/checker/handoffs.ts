@@ -1,10 +1,13 @@
 /** Checks that no planned stop comes before the task's handoff has succeeded. */
+
 import type { AllocationId } from '../../protocol/base/id.ts'
 import type { StopTask } from '../../protocol/contract/effect.ts'
+import type { Command } from '../../protocol/contract/request.ts'
 import { madeWayForChange } from '../../protocol/placement/job/stop-reasons.ts'
 import { readReason } from '../../protocol/records/cause.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { BegunTask, TaskWatcher } from '../machine/task-watcher.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 
 /** A task without health checks is healthy by then. */
 const startUs = 5_000_000
@@ -13,12 +16,18 @@ export class HandoffChecker implements TaskWatcher {
   readonly #violations: string[]
   readonly #starts = new Map<AllocationId, { readonly atUs: number; readonly life: number }>()
 
-  constructor(violations: string[]) {
+  constructor(simulator: Simulator, violations: string[]) {
+    simulator.commandWatchers.push((command) => this.#onCommand(command))
     this.#violations = violations
   }
 
   onBegun({ nowUs, life }: Machine, { allocation, task }: BegunTask): void {
     if (task.handoff !== undefined) this.#starts.set(allocation, { atUs: nowUs, life })
+  }
+
+  /** A user may skip the handoff. */
+  #onCommand(command: Command): void {
+    if (command.type === 'stop-allocation') this.#starts.delete(command.allocation)
   }
 
   onStopAsked({ core, runtime, nowUs, life }: Machine, { allocation }: StopTask): void {

@@ -332,7 +332,7 @@ export class Machine implements Agent, AgentMachine {
       if (reply.ok) this.#simulator.acceptedCommands.add(command.type)
       onReply(reply)
     })
-    this.#simulator.onCommand?.(command)
+    for (const watcher of this.#simulator.commandWatchers) watcher(command)
     this.receive({ type: 'request-received', request: this.#lastRequest, command })
   }
 

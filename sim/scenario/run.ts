@@ -148,7 +148,7 @@ export class Run {
     if (promises.includes('S5') || workload.some((load) => 'singleton' in load || 'onLost' in load))
       simulator.taskWatchers.push(new ConversionChecker(violations))
     if (workload.some((load) => 'handoff' in load))
-      simulator.taskWatchers.push(new HandoffChecker(violations))
+      simulator.taskWatchers.push(new HandoffChecker(simulator, violations))
   }
 
   /** Runs the scenario and yields after each step. */

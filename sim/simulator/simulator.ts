@@ -100,8 +100,8 @@ export class Simulator {
   /** It is told of tasks that take their machine down. */
   harmListener: HarmListener | undefined
   readonly taskWatchers: TaskWatcher[] = []
-  /** It is told of each command that anybody gives to an agent. */
-  onCommand: ((command: Command) => void) | undefined
+  /** They are told of each command that anybody gives to an agent. */
+  readonly commandWatchers: ((command: Command) => void)[] = []
   readonly acceptedCommands = new Set<Command['type']>()
   readonly options: SimulatorOptions
   readonly config: Config

@@ -84,7 +84,7 @@ export class Workload {
   constructor(simulator: Simulator, random: Random) {
     this.#simulator = simulator
     this.#random = random
-    simulator.onCommand = (command) => this.ledger.noteGiven(command, simulator.nowUs)
+    simulator.commandWatchers.push((command) => this.ledger.noteGiven(command, simulator.nowUs))
     this.volumeOperator = new VolumeOperator(simulator, random, (delayUs, run) =>
       this.#after(delayUs, run),
     )

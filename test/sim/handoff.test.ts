@@ -23,7 +23,7 @@ class Cluster extends Simulator {
       if (this.log.at(-1) !== line) this.log.push(line)
     }
     const onStopAsked = (_, { allocation }) => note(allocation, 'stop')
-    this.taskWatchers.push(new HandoffChecker(this.violations), { onStopAsked })
+    this.taskWatchers.push(new HandoffChecker(this, this.violations), { onStopAsked })
     for (const { runtime } of this.machines) {
       runtime.failedPpm = 0
       const run = runtime.runHandoff.bind(runtime)
@@ -139,6 +139,7 @@ handoff('a user can get an update past a broken handoff', () => {
   const { version } = cluster.submit({ tasks: [{ ...cluster.task, handoff: ['true'] }] }, 7)
   cluster.ask({ type: 'stop-allocation', allocation: cluster.bodyOf(0).id }, 5)
   assert.is(cluster.bodyOf(0).version, version)
+  assert.equal(cluster.violations, [])
 })
 
 handoff('a task that crashes during its removal is restarted', () => {
