@@ -136,7 +136,7 @@ input('a directory is submitted with values, or not at all', async () => {
 
 input('a huge file is refused by its size', async () => {
   save('huge', '')
-  truncateSync(join(directory, 'huge'), 300_000_000)
+  truncateSync(join(directory, 'huge'), 600_000_000)
   for (const words of ['run huge', 'secret set a --file huge'])
     assert.match((await say(words)).err, 'too large')
   assert.match((await say('doctor --from huge')).err, 'too large')
@@ -153,7 +153,7 @@ input('a file that a Nomad job includes is bounded, and must be text', async () 
   save('a.hcl', 'job "a" {\n  meta {\n    a = file("part")\n  }\n}\n')
   save('part', Buffer.from('a\nGrüße', 'latin1'))
   assert.match((await say('convert a.hcl')).err, 'part cannot be read: line 2 is not valid UTF-8')
-  truncateSync(join(directory, 'part'), 300_000_000)
+  truncateSync(join(directory, 'part'), 600_000_000)
   assert.match((await say('convert a.hcl')).err, 'part cannot be read: it is too large')
 })
 
