@@ -158,13 +158,13 @@ const ends = {
   interrupted: (host) => host.receive({ type: 'leave-requested', keepTasks: false }),
 }
 for (const [state, end] of Object.entries(ends))
-  handoff(`a removal that is ${state} when its node goes stays open, and the next waits`, () => {
+  handoff(`a removal that is ${state} when its node goes stays open, and the next is asked`, () => {
     const cluster = new Cluster(['wait', '50000'])
     cluster.scale(1, 3)
     end(cluster.hostOf(2))
     cluster.run(90 * second)
     const { handoff: open, healthy } = cluster.up()[0].core.view().job('db')
-    assert.equal([open.slot, open.state, healthy, cluster.slots()], [2, state, 1, [0, 1]])
+    assert.equal([open.slot, open.state, healthy, cluster.slots()], [2, state, 1, [0]])
   })
 
 handoff('an instance that has data and does not run cannot be scaled away', () => {

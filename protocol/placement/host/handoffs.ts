@@ -12,7 +12,6 @@ import { SparseMap } from '../../base/sparse.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { type Handoff, handoffMessageMax, handoffTaskOf } from '../../records/job/handoff.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
-import { openHandoffOf } from '../job/open-handoff.ts'
 import { madeWayForChange, stopCodeOf } from '../job/stop-reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
@@ -153,7 +152,7 @@ export class Handoffs {
     return count > 0 && slot >= count ? { action: 'remove', count } : undefined
   }
 
-  /** Says why the command cannot run yet. The highest instance goes first. */
+  /** Says why the command cannot run yet. The highest instance goes first, but one that is down may never return. */
   #obstacle(body: AllocationBody, { action }: Goal): string | undefined {
     const { inventory, context } = this.#init
     if (body.state !== 'running') return 'waiting for the instance to start'
@@ -164,8 +163,7 @@ export class Handoffs {
     const highest = all.findLast(
       (each) => !isEnded(each.body.state) && isPresent(context.stateOf(each.member)),
     )
-    const unfinished = openHandoffOf(inventory.job(body.job)!, all)
-    const slot = Math.max(highest?.body.slot ?? 0, unfinished?.slot ?? 0)
+    const slot = highest?.body.slot ?? 0
     return slot > body.slot ? `waiting for instance ${slot}` : undefined
   }
 
