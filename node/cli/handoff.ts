@@ -21,6 +21,7 @@ export function surplusOf(count: number, all: readonly Allocation[]): Allocation
 }
 
 export function handoffAmong(count: number, all: readonly Allocation[]): OpenHandoff | undefined {
+  if (!all.some(({ handoff }) => handoff)) return undefined
   const oldestFirst = all.toSorted((a, b) => a.createdAt - b.createdAt)
   return openHandoff(count, oldestFirst)
 }

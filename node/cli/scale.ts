@@ -1,6 +1,7 @@
 /** `scale`: sets the number of instances of a job. */
 
 import type { Command } from 'commander'
+import { handoffTaskOf } from '../../protocol/records/job/handoff.ts'
 import { hasVolumesOf } from '../../protocol/records/job/volume.ts'
 import type { Job } from '../api/jobs.ts'
 import { type CommonOptions, print, readArgument, talking } from './command.ts'
@@ -20,7 +21,7 @@ export function addScale(program: Command): void {
     const body = { count: readArgument('count', count) }
     const before = await client.get<Job>(jobPath(job), quorumQuery(options))
     await client.post(`${jobPath(job)}/scale`, body, quorumQuery(options))
-    const hasHandoff = before.spec.tasks.some(({ handoff }) => handoff)
+    const hasHandoff = handoffTaskOf(before.spec) !== undefined
     if (hasHandoff) {
       const { undoIfRefused } = await import('./handoff.ts')
       await undoIfRefused(client, before, body.count, options)

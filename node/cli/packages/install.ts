@@ -104,7 +104,7 @@ async function scaleDownFirst(
   for (const { id, count } of jobs) {
     const job = present.find((each) => each.id === id)
     if (job === undefined || typeof count !== 'number' || !needsHandoff(job, count)) continue
-    if ((job.spec.fixedCount ?? job.spec.autoscale) !== undefined) continue
+    if (job.spec.fixedCount !== undefined) continue
     await client.post(`${jobPath(job.id)}/scale`, { count })
     await undoIfRefused(client, job, count, options)
     versions.set(job.id, job.version)

@@ -24,7 +24,7 @@ import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import { type CheckResult, type CheckTarget, type Exec, runCheck } from './check.ts'
 import { firstLineOf } from './http-check.ts'
 import { type Runtime, type TaskRef, taskKey } from './runtime.ts'
-import { hideSecrets, secretNamesOf, secretVariablesOf } from './secret-variables.ts'
+import { hiddenNamesOf, hideSecrets } from './secret-variables.ts'
 
 export interface CheckChange extends TaskRef {
   /** Index among the task's checks. */
@@ -120,7 +120,7 @@ export class CheckMonitor {
     mesh?: MeshAddresses,
   ): void {
     this.unwatch(allocation, task.name)
-    const secretVariables = [...secretVariablesOf(task), ...secretNamesOf(task)]
+    const secretVariables = hiddenNamesOf(task)
     const now = performance.now()
     const checks = task.checks.map(
       (spec, index): Watched => ({

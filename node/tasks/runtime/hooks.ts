@@ -13,7 +13,7 @@ import {
   type TaskStart,
   type TaskStarted,
 } from './runtime.ts'
-import { secretNamesOf, secretVariablesOf } from './secret-variables.ts'
+import { hiddenNamesOf } from './secret-variables.ts'
 
 type Runtimes = Pick<Runtime, 'start' | 'exec' | 'stop'>
 
@@ -44,7 +44,7 @@ export async function runHandoff(
 ): Promise<Event> {
   const ref = { allocation, task: task.name }
   const { exitCode, output } = await runtimes.exec(ref, [...task.handoff!, ...args], handoffMs)
-  const secretVariables = [...secretVariablesOf(task), ...secretNamesOf(task)]
+  const secretVariables = hiddenNamesOf(task)
   const result = { passing: exitCode === 0, output: output.trim().split('\n').at(-1)! }
   const shown = await checks.shown({ ref, secretVariables }, result)
   return { type: 'handoff-ended', id, exitCode, output: shown }

@@ -25,13 +25,15 @@ export function secretVariablesOf({ env }: Pick<TaskSpec, 'env'>): string[] {
 }
 
 /** The names of the secrets in the files and bundles of a task, such as `secret.shop/key`. */
-export function secretNamesOf({
-  files = [],
-  docker,
-}: Pick<TaskSpec, 'files' | 'docker'>): string[] {
+function secretNamesOf({ files = [], docker }: Pick<TaskSpec, 'files' | 'docker'>): string[] {
   const texts = [...files.map(({ text }) => text), ...mountedTexts(docker)]
   const named = [...texts.flatMap(documentsIn), ...bundlesOf(docker)]
   return named.flatMap(({ kind, name }) => (kind === 'secret' ? [`secret.${name}`] : []))
+}
+
+/** The names of all values to hide in the output of a task's commands. */
+export function hiddenNamesOf(task: TaskSpec): string[] {
+  return [...secretVariablesOf(task), ...secretNamesOf(task)]
 }
 
 /** A shorter text is found in most messages, and to hide it there would tell what it is. */
