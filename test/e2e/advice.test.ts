@@ -72,7 +72,14 @@ test('a smaller request covers a peak between two samples', async () => {
     patienceMs,
   )
   setClock(2 * 3_600_000)
-  await says(agent, 'advice roomy', /requests more memory/)
+  // The cluster follows its machines' clocks only after a minute.
+  await untilAnswer(
+    () => agent.get('/v1/advice'),
+    ({ items }) => items.some(({ job, kind }) => job === 'roomy' && kind === 'asks-too-much'),
+    'roomy gets advice',
+    patienceMs,
+  )
+  assert.match(await said(agent, 'advice roomy'), 'requests more memory')
   const memory = await followAdvice('roomy')
   assert.ok(memory > 100 && memory < 200, `${memory} MiB`)
 })
