@@ -34,6 +34,7 @@ export class OwnNode {
   #clockAheadMs: Millis = 0
   #isBehind = false
   #wasRolledBack = false
+  #lacksStateRoom = false
   /** When an operator has last said that this node is gone for good, or other nodes have removed its records. */
   #forgottenAt: Stamp = 0
   #departure: Partial<Pick<NodeBody, 'isLeaving' | 'awayUntil'>> | undefined
@@ -75,11 +76,20 @@ export class OwnNode {
       this.write(now)
     }
     this.#correct(now)
+    this.#reportStateRoom(now)
     const labels = replica.value(this.#labelsKey)
     if (labels === this.#labels && replica.antiEntropy.failures.isBehind === this.#isBehind) return
     this.#labels = labels
     this.#isBehind = replica.antiEntropy.failures.isBehind
     this.#refresh(now, out)
+  }
+
+  /** The report ends at a lower level than it starts, so that it does not flap. */
+  #reportStateRoom(now: Millis): void {
+    const lacksRoom = this.#parts.replica.lacksRoomFor(this.#lacksStateRoom ? 'value' : 'instance')
+    if (lacksRoom === this.#lacksStateRoom) return
+    this.#lacksStateRoom = lacksRoom
+    this.write(now)
   }
 
   /**
@@ -149,6 +159,7 @@ export class OwnNode {
       ...clock,
       ...behind,
       ...disk,
+      ...(this.#lacksStateRoom && { lacksStateRoom: true }),
       ...block,
       ...this.#departure,
     } as unknown as Value

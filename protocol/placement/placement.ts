@@ -130,6 +130,7 @@ export class Placement {
       context,
       own: this.host.allocations.volumes,
       known: this.inventory.volumes,
+      lacksStateRoom: (member) => this.inventory.node(member)?.lacksStateRoom === true,
       findPlace: (slot, now) => this.#findPlace(slot, now),
     })
     this.#departures = new Departures({

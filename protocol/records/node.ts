@@ -116,6 +116,8 @@ export interface NodeBody {
   readonly clockAheadMs?: Millis | undefined
   /** It cannot get the records that others have, so it is no steward. Left out otherwise. */
   readonly isBehind?: boolean | undefined
+  /** Its share of the replicated state is full, so no volume may move to it. Left out otherwise. */
+  readonly lacksStateRoom?: boolean | undefined
   /** Its agent has started from an old or damaged copy of its data directory. Left out otherwise. */
   readonly wasRolledBack?: boolean | undefined
   /**
@@ -182,6 +184,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     installation: optional(installationSchema),
     clockAheadMs: optional(integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
     isBehind: optional(boolean()),
+    lacksStateRoom: optional(boolean()),
     wasRolledBack: optional(boolean()),
     awayUntil: nullable(natural),
     isLeaving: optional(boolean()),

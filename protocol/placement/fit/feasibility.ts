@@ -335,3 +335,8 @@ function describeConstraint(constraint: Constraint, { member, node }: Candidate)
     message: `${attribute} ${rule}: is ${actual ?? 'not set'}`,
   }
 }
+
+export const noStateRoom: Reason = {
+  code: 'no-state-room',
+  message: 'no room in the replicated state: delete jobs or variables',
+}

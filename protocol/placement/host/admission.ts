@@ -20,6 +20,7 @@ import type { WriteClass } from '../../records/write-class.ts'
 import { withChosenGpu } from '../fit/devices.ts'
 import {
   describeRefusal,
+  noStateRoom,
   portIsTaken,
   refusalOf,
   requirementsOf,
@@ -157,10 +158,7 @@ function refusalOfState(
   if (!own.lacksRoomFor('instance')) return undefined
   const wasHere = instances.some(({ member, body }) => member === own.member && body.slot === slot)
   if (wasHere && !own.lacksRoomFor('replacement')) return undefined
-  return {
-    code: 'no-state-room',
-    message: 'no room in the replicated state: delete jobs or variables',
-  }
+  return noStateRoom
 }
 
 /** The ports that are taken here, and those that other agents of this machine have given to instances of the job. */

@@ -14,6 +14,7 @@ import {
   describeRefusal,
   type GroupedNode,
   groupsOf,
+  noStateRoom,
   portIsTaken,
   type Refusal,
   refusalOf,
@@ -133,11 +134,12 @@ export class SlotSearch {
     const wish = inventory.volumes.wishFor(member, job.id, slot)
     if (wish === undefined && !inventory.volumes.areDrained(member)) return undefined
     if (body !== undefined) this.occupancy.remove(member)
-    const skips = (each: MemberId) => each === member || avoids(each)
+    const skips = (each: MemberId) =>
+      each === member || avoids(each) || inventory.node(each)?.lacksStateRoom === true
     const found =
       wish === undefined
         ? this.#search(slot, skips, 'away').best()
-        : this.refusal(this.candidate(wish)) === undefined
+        : this.refusalToMove(wish) === undefined
           ? wish
           : undefined
     if (body !== undefined) this.occupancy.add(member)
@@ -146,6 +148,7 @@ export class SlotSearch {
 
   /** Why the member cannot take a slot with its volumes. `old` is the allocation that leaves. */
   refusalToMove(to: MemberId, old?: Placed): Reason | undefined {
+    if (this.#init.inventory.node(to)?.lacksStateRoom) return noStateRoom
     const candidate = this.candidate(to)
     if (old) this.occupancy.remove(old.member)
     const refusal = this.refusal(candidate)

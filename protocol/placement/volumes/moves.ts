@@ -21,6 +21,7 @@ import type { EffectSink } from '../../contract/effect.ts'
 import type { Event } from '../../contract/event.ts'
 import { kinds } from '../../records/kinds.ts'
 import { isHandedOver, type VolumeBody, type VolumeMove, volumeIdOf } from '../../records/volume.ts'
+import { noStateRoom } from '../fit/feasibility.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { VolumeHandover, VolumeReceipt } from '../state/message.ts'
 import type { Volumes } from '../state/volumes.ts'
@@ -37,6 +38,7 @@ export interface VolumeMovesInit {
   readonly context: PlacementContext
   readonly own: OwnVolumes
   readonly known: Volumes
+  readonly lacksStateRoom: (member: MemberId) => boolean
   /** Where the volumes of a slot can go now that are here, or why they cannot go where somebody wants them. */
   readonly findPlace: (slot: SlotVolumes, now: Millis) => Place
 }
@@ -117,13 +119,16 @@ export class VolumeMoves {
     if (ids === undefined) return false
     this.#underWay.delete(event.id)
     this.touch()
-    const { own, known, context } = this.#init
+    const { own, known, context, lacksStateRoom } = this.#init
     const volumes = own.all().filter(({ id, body }) => ids.includes(id) && !isHandedOver(body))
     if (volumes.length === 0) return true
     if (event.type === 'effect-failed') this.#giveUp(volumes, event.detail, now)
     // The slot may have gone on without it, and must not get it back under another id.
     else if (volumes.some(({ id, body }) => body.isRolledBack || known.isGivenUp(context.self, id)))
       this.#keep(volumes)
+    // A handover cannot be undone, and a full node would not accept it.
+    else if (lacksStateRoom(volumes[0]!.body.move!.to))
+      this.#giveUp(volumes, noStateRoom.message, now)
     else this.#offer(volumes, now, out)
     return true
   }

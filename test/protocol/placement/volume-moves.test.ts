@@ -1,7 +1,7 @@
 /** Volumes that go to other nodes, and slots that go on with copies. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { database, members, places, second, someone, start } from './volume-cluster.ts'
 
 const volumes = suite('protocol/placement/volume-moves')
@@ -29,6 +29,38 @@ volumes('a volume moves, and its slot with it', () => {
     [`${first} left-behind`, `0@${to} in-use`, `${second_} in-use`].sort(),
   )
 })
+
+for (const when of ['before', 'during'])
+  volumes(`an instance stays if its destination's state share fills ${when} the transfer`, () => {
+    const agents = new Agents({ shareWeight: 400_000 })
+    agents.start('a', { disk: 1000 })
+    agents.start('b', { disk: 1000 })
+    agents.advance(20 * second)
+    agents.submit('a', database(1, 1))
+    agents.advance(20 * second)
+    const before = places(agents)
+    const [from, to] = before[0] === '0@a' ? ['a', 'b'] : ['b', 'a']
+    const volume = () => agents.core(from).view().volumes()[0]
+    const { id } = volume()
+    const move = () =>
+      agents.ask(from, { type: 'move-volume', member: from, volume: id, to, copies: null })
+    if (when === 'during') {
+      move()
+      for (let i = 0; i < 1000 && volume().state !== 'moving'; i++) agents.advance(10)
+      assert.is(volume().state, 'moving')
+    }
+    const grant = { name: 'filler', role: 'read', folders: null, hostAccess: false }
+    const token = { digest: '0'.repeat(64), grant, parent: null, ttlMs: 3_600_000, copies: null }
+    for (let i = 0; i < 200; i++) {
+      agents.ask(to, { type: 'create-access-token', ...token, id: `t${i}` })
+      agents.advance(3)
+    }
+    if (when === 'before') move()
+    agents.advance(60 * second)
+    assert.equal(places(agents), before)
+    assert.match(volume().moveFailure, 'no room in the replicated state')
+    assert.is(agents.starts.length, when === 'before' ? 1 : 2)
+  })
 
 function change(
   agents: Agents,
