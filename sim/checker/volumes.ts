@@ -361,6 +361,9 @@ export class VolumeChecker implements VolumeWatcher {
     // Somebody has recovered a volume and was told which copy that has. It was on trial, or was deleted or given away
     // on the other side of a network partition.
     const followed = this.#track(body.follows.member, body.follows.volume)
+    // It has won against that rival, and has reported it. Only the other side knows that it was replaced since.
+    const hasWon = body.isUsed && copies.includes(followed)
+    if (hasWon && this.#unseen.get(directory!.dataset)?.has(last)) return 'partitioned'
     const isItsCopy = source !== undefined && knew?.get(followed)?.copy === source.sha256
     const isDisplaced = (followed.body && isTrial(followed.body)) || this.#hasLeft(followed, slot)
     const isOverlooked = holders.some((each) => followed.overlooked?.includes(each))
