@@ -86,10 +86,15 @@ export class FutureRecords {
   /** `newDots`: for each record that was written again, by its old dot. */
   #rewriteOne(old: ReplicaRecord, newDots: Map<string, Dot>, now: Millis): ReplicaRecord[] {
     const { map, writer, storage, tombstones, applier } = this.#init
-    const { key } = old
+    const { key, shard } = old
     const replaces = old.replaces && (newDots.get(dotName(old.replaces)) ?? old.replaces)
     const body = this.withRightTimes(key, old.body, now)
-    const record = writer.writeAt(this.#newStamp(old, replaces, now), { key, body, replaces })
+    const record = writer.writeAt(this.#newStamp(old, replaces, now), {
+      key,
+      body,
+      replaces,
+      shard,
+    })
     newDots.set(dotName(old), dotOf(record))
     if (map.covers(record, tombstones.expiredUpTo(now))) return []
     applier.apply(record, now, true)

@@ -61,6 +61,8 @@ export class GossipQueue {
 
   /** The record may wait for others for `gatherMs`, and longer while much is broadcast. */
   add(record: ReplicaRecord, now: Millis, gatherMs: Millis = 0): void {
+    // Only its holders get a sharded record.
+    if (record.shard !== undefined) return
     this.#add(record, now + (gatherMs === 0 ? 0 : this.#rate.stretch(gatherMs, now)))
   }
 

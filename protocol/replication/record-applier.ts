@@ -397,7 +397,7 @@ export class RecordApplier {
     const held = map.get(key)?.versions[0]
     if (held === undefined || held.counter < counter) return false
     writer.observe(record)
-    const again = writer.write(key, held.body, null, now)
+    const again = writer.write(key, held.body, null, now, held.shard)
     this.apply(again, now)
     storage.put(again)
     gossip.add(again, now)

@@ -59,8 +59,14 @@ export class RecordWriter {
     if (init.epoch > 1) this.#nextEpoch = init.epoch
   }
 
-  write(key: string, body: Value, replaces: Dot | null, now: Millis): ReplicaRecord {
-    return this.writeAt(this.stamp(now), { key, body, replaces })
+  write(
+    key: string,
+    body: Value,
+    replaces: Dot | null,
+    now: Millis,
+    shard?: number,
+  ): ReplicaRecord {
+    return this.writeAt(this.stamp(now), { key, body, replaces, shard })
   }
 
   writeAt(

@@ -208,14 +208,13 @@ export class Replica {
     const replaced = owner === undefined ? this.get(key) : undefined
     const told = futureRecords.withRightTimes(key, body, now)
     const replaces = replaced ? dotOf(replaced) : null
-    const record = writer.writeAt(writer.stamp(now), { key, body: told, replaces, shard })
+    const record = writer.write(key, told, replaces, now, shard)
     applier.apply(record, now)
     const newest = this.get(key)
     const hasWon = newest !== undefined && isSameDot(newest, record)
     invariant(hasWon, `a member wrote ${key}, and lost against a record that it held`)
     storage.put(record)
-    if (shard === undefined)
-      gossip.add(record, now, isOnTheWay ? this.#init.config.gossipGatherMs : 0)
+    gossip.add(record, now, isOnTheWay ? this.#init.config.gossipGatherMs : 0)
   }
 
   /**

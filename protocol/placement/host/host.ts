@@ -336,6 +336,7 @@ export class Host {
 
   #onAllocationChanged(id: AllocationId, now: Millis, out: EffectSink): void {
     const placed = this.#inventory.allocation(id)
+    if (placed === undefined && this.allocations.roster.get(id)) this.allocations.touch(id)
     if (placed === undefined) return
     const { job, slot } = placed.body
     if (placed.member !== this.#context.self) return this.allocations.touchSlot(job, slot)

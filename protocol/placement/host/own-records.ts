@@ -82,6 +82,11 @@ export class OwnRecords {
     context.write(kinds.allocation.key(context.self, body.id), told as unknown as Value, isOnTheWay)
   }
 
+  /** A list from a time when this node's clock was ahead can return from a peer. It ends records that are newer. */
+  isMissing(id: AllocationId): boolean {
+    return this.#context.read(kinds.allocation.key(this.#context.self, id)) === undefined
+  }
+
   has(id: AllocationId): boolean {
     return this.#written.has(id)
   }
