@@ -168,7 +168,10 @@ export class RecordApplier {
       if (sent.author === self && disk.isEvidence(sent) && this.#isBelieved(from, sent, null, now))
         disk.onRolledBack(now)
       if (map.covers(sent, expiredUpTo)) {
-        handBack.push(...this.#expiredDeletionOf(sent, expiredUpTo))
+        handBack.push(
+          ...this.#expiredDeletionOf(sent, expiredUpTo),
+          ...proofs.shardedVersionOf(sent),
+        )
         continue
       }
       if (proofs.showsReturn(from, sent)) notices.add(sent.author, sent.key, sent, now)

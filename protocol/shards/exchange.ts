@@ -3,6 +3,7 @@
  * holders, to subscribers, and to the hosts that have the same slot. When the steward changes, all send it what
  * they have.
  */
+
 import type { Config } from '../base/config.ts'
 import { Deadlines, earlier } from '../base/deadline.ts'
 import { hashText } from '../base/hash.ts'
@@ -15,6 +16,7 @@ import type { Placement } from '../placement/placement.ts'
 import { keyOfPlaced, type Placed, readPlaced } from '../placement/state/placed.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
 import { isEnded } from '../records/allocation.ts'
+import { hashOfKey } from '../records/kept.ts'
 import type { Replica } from '../replication/replica.ts'
 import { compareRecords, type ReplicaRecord } from '../replication/store/record.ts'
 import { Completeness } from './completeness.ts'
@@ -321,7 +323,8 @@ export class ShardExchange {
     const needsAll = this.#subscriptions.isWanted(job) || holdersOf(job).includes(this.#self)
     const unneeded = foreign.filter((placed) => {
       const isRetired = !isPresent(placed.member) && !placement.inventory.node(placed.member)
-      return isRetired || !(needsAll || this.#hostsOfSlot(placed).includes(this.#self))
+      const isNeeded = needsAll || this.#hostsOfSlot(placed).includes(this.#self)
+      return isRetired || !(isNeeded || this.#mayHideGlobalVersion(placed))
     })
     tracked.evictAt = unneeded.length === 0 ? undefined : (tracked.evictAt ?? now + handoverMs)
     if (tracked.evictAt !== undefined && now >= tracked.evictAt) {
@@ -329,6 +332,14 @@ export class ShardExchange {
       tracked.evictAt = undefined
     }
     this.#reviews.setEarliest(job, tracked.evictAt ?? now + checkIntervalMs)
+  }
+
+  /** Its host has failed before it listed the record. Without this copy, an older global version could return. */
+  #mayHideGlobalVersion(placed: Placed): boolean {
+    const { isPresent, lists } = this.#init
+    if (isPresent(placed.member)) return false
+    const hash = hashOfKey(keyOfPlaced(placed))
+    return !lists.entries(placed.body.job, placed.member).some(({ key }) => key === hash)
   }
 
   /** An instance stops itself only when it sees the winner of its slot. */

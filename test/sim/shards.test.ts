@@ -181,6 +181,21 @@ shards('the switch in both directions moves the records and restarts nothing', (
   assert.is(cluster.metrics.starts.tasks, 6)
 })
 
+shards('replicas converge if a host dies between moving its records and listing them', () => {
+  const cluster = new Cluster({ holders: null, members: 20 })
+  cluster.submit()
+  const steward = cluster.up()[0].core.view().stewardOf('web')
+  const { member, body } = allocationsAt(cluster.up()[0]).findLast(
+    (each) => each.member !== steward,
+  )
+  const atSteward = () => cluster.byId.get(steward).core.view().record(`alloc/${member}/${body.id}`)
+  cluster.up()[0].request({ type: 'set-shard-holders', holders: 2, copies: null }, () => {})
+  assert.ok(cluster.runUntil(() => atSteward().shard !== undefined, 20 * second))
+  cluster.byId.get(member).powerOff()
+  cluster.run(90 * second)
+  cluster.assertAtRest()
+})
+
 shards('a large job stops in waves', () => {
   const cluster = new Cluster()
   const small = [{ ...tasks[0], resources: { cpu: 10, memory: 16 } }]

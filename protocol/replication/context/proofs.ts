@@ -93,6 +93,12 @@ export class Proofs {
     return from === record.author || isPresent(record.author)
   }
 
+  /** A host's next list ends the global version of a record that it has sharded. An absent host writes none. */
+  shardedVersionOf({ key, author, shard }: ReplicaRecord): ReplicaRecord[] {
+    if (shard !== undefined || this.#init.isPresent(author)) return []
+    return this.#versions(key).filter((held) => held.shard !== undefined)
+  }
+
   /** Whether this replica follows another one that has retired the member. */
   mayRetire(member: MemberId, before: Stamp): boolean {
     return !this.#init.isPresent(member) && this.#describedAt(member) < before
