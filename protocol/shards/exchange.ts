@@ -240,10 +240,14 @@ export class ShardExchange {
   /** Joins the records of a message. The inventory has to read them before `onMessage`. */
   receive(from: MemberId, { records }: ShardSync, now: Millis): void {
     const { replica, isPresent } = this.#init
+    const older = records.filter(({ key, counter }) => counter < (replica.get(key)?.counter ?? 0))
+    const olderKeys = new Set(older.map(({ key }) => key))
     for (const record of replica.joinRecords(from, records, now, from)) {
       const placed = readPlaced(record.key, record)
       const steward = placed && this.#stewardOf(placed.body.job)
       if (steward !== undefined && steward !== from) this.#send(steward, placed!, now)
+      // An older write has won, because its host's clock was ahead. The host overrules it when it sees it.
+      if (placed && olderKeys.has(record.key)) this.#send(placed.member, placed, now)
     }
     // A host with an old disk has to see what it wrote later.
     for (const record of records) {

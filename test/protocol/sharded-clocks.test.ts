@@ -51,4 +51,19 @@ test('a list from the wrong time ends no newer instance when its holder returns'
   assertAllKnown(agents, [...jobs, 'late'])
 })
 
+test('a record from the wrong time does not revive an instance that has ended', () => {
+  const agents = startAhead('de')
+  agents.kill('e')
+  agents.network.healAll()
+  agents.advance(60_000)
+  for (const id of jobs) agents.submit('a', { id, count: 0 })
+  agents.advance(300_000)
+  agents.setClock('e', 0)
+  agents.start('e')
+  agents.advance(90_000)
+  for (const id of jobs) agents.submit('a', { id, count: 1 })
+  agents.advance(30_000)
+  assertAllKnown(agents, jobs)
+})
+
 test.run()
