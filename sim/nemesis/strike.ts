@@ -392,6 +392,7 @@ function addMembers(
 ): Undo {
   // New nodes that reach only each other would be a cluster of their own.
   const known = simulator.up().filter(hasJoined)
+  if (known.length === 0) return () => {}
   for (let i = 0; i < count; i++) {
     const machine = simulator.addMachine(undefined, { joins: true })
     if (skewUs > 0) machine.clock.jump(random.below(2 * skewUs + 1) - skewUs)
