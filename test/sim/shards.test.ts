@@ -169,6 +169,25 @@ shards('duplicates stop after a network partition', () => {
   assert.is(tasksOn(cluster.machines), 10)
 })
 
+shards("no instance stops for a record that its host's list shows to be outdated", () => {
+  const cluster = new Cluster({ members: 3, holders: 3 })
+  cluster.submit({ count: 1 })
+  const host = cluster.up().find((machine) => tasksOn([machine]) === 1)
+  const others = cluster.up().filter((machine) => machine !== host)
+  host.powerOff()
+  cluster.run(40 * second)
+  const running = () =>
+    others.flatMap(({ runtime }) => runtime.running()).map((it) => it.allocation)
+  const [replacement] = running()
+  cluster.isLost = (from, to, { type }) => type === 'shard-sync' && [from, to].includes(host.id)
+  host.start(others)
+  cluster.run(60 * second)
+  assert.equal(running(), [replacement])
+  cluster.isLost = () => false
+  cluster.run(30 * second)
+  cluster.assertAtRest()
+})
+
 shards('the switch in both directions moves the records and restarts nothing', () => {
   const cluster = new Cluster({ holders: null })
   cluster.submit()

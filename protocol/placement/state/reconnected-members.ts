@@ -8,23 +8,27 @@
 import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { isPresent, type MemberState } from '../../base/member-state.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
+import { entriesOf, hashOfKey } from '../../records/kept.ts'
+import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from './context.ts'
-import type { Placed } from './placed.ts'
+import { keyOfPlaced, type Placed } from './placed.ts'
+import { keyOfJob } from './placement-ring.ts'
 
 /** After this time the old record is believed. An engine may come up this much later than its machine. */
 const believedAfterMs = 30_000
 /** The first records of a member that returns may be stamped a little before others notice its return. */
 const marginMs = 1000
+const recheckMs = 5000
 
 export class ReconnectedMembers {
-  readonly #context: Pick<PlacementContext, 'self' | 'toNow'>
+  readonly #context: Pick<PlacementContext, 'self' | 'toNow' | 'read'>
   readonly #gone = new SparseSet<MemberId>()
   readonly #returnedAt = new SparseMap<MemberId, Millis>()
   /** Members whose allocations were known before they were, and when they appeared. Null until then. */
   readonly #metAt = new SparseMap<MemberId, Millis | null>()
   #startedAt: Millis = Number.NEGATIVE_INFINITY
 
-  constructor(context: Pick<PlacementContext, 'self' | 'toNow'>) {
+  constructor(context: Pick<PlacementContext, 'self' | 'toNow' | 'read'>) {
     this.#context = context
   }
 
@@ -36,13 +40,24 @@ export class ReconnectedMembers {
 
   /**
    * Returns until when no other instance may stop for this one. Its record is from before this agent's start or
-   * its first contact with that node, so the node may have failed unnoticed.
+   * its first contact with that node, so the node may have failed unnoticed. Or it is sharded, and a newer
+   * version has not arrived.
    */
-  unconfirmedUntil({ member, stamp }: Placed, now: Millis): Millis | undefined {
+  unconfirmedUntil(placed: Placed, now: Millis): Millis | undefined {
+    if (this.#isOlderThanListed(placed)) return now + recheckMs
+    const { member, stamp } = placed
     const since = this.#metAt.get(member) ?? this.#startedAt
     const until = since + believedAfterMs
     if (now >= until || member === this.#context.self) return undefined
     return this.#context.toNow(millisOf(stamp)) < since ? until : undefined
+  }
+
+  #isOlderThanListed(placed: Placed): boolean {
+    if (!placed.isSharded) return false
+    const list = kinds.kept.read(this.#context.read(kinds.kept.key(placed.member))?.body ?? null)
+    const entries = list === undefined ? [] : entriesOf(list, keyOfJob(placed.body.job))
+    const hash = hashOfKey(keyOfPlaced(placed))
+    return entries.some(({ key, stamp }) => key === hash && stamp > placed.stamp)
   }
 
   /** An allocation of a member that this one has never seen has arrived. */
