@@ -112,12 +112,22 @@ export class Shards implements ShardFacts {
     for (const job of jobs) this.exchange?.want(job, now)
   }
 
-  /** Whether the job has or gets allocations that only some nodes hold. Those of lost hosts do not count. */
+  /**
+   * Whether the job has or gets allocations that only some nodes hold. Those of lost hosts count only where they may be
+   * the evidence for a quarantine, and every steward can send them.
+   */
   hasShard(id: JobId): boolean {
     if (this.#parts === undefined) return false
     const job = this.#init.placement.inventory.job(id)
     if (job !== undefined && this.isSharded(job)) return true
-    return this.#parts.lists.hostsOf(id).some((host) => !this.isLost(host))
+    return this.#parts.lists
+      .hostsOf(id)
+      .some((host) => !this.isLost(host) || this.#isEvidence(id, host))
+  }
+
+  #isEvidence(job: JobId, host: MemberId): boolean {
+    const noted = kinds.deaths.read(this.#init.replica.value(kinds.deaths.key(job)) ?? null)
+    return !this.#hasOlderAgent() && (noted?.deaths.some(({ member }) => member === host) ?? false)
   }
 
   knowledgeOf(job: JobId, now: Millis): Knowledge {

@@ -215,6 +215,20 @@ shards('replicas converge if a host dies between moving its records and listing 
   cluster.assertAtRest()
 })
 
+shards('after the switch back, any node finds the losses that a quarantine can rest on', () => {
+  const cluster = new Cluster()
+  cluster.submit({}, 5)
+  const holders = cluster.holders()
+  const [victim, ...readers] = cluster.up().filter((it) => tasksOn([it]) && !holders.includes(it))
+  victim.powerOff()
+  cluster.run(20 * second)
+  cluster.setHolders(null)
+  cluster.run(90 * second)
+  assert.ok(cluster.runUntil(() => readers.every((each) => follow(each, ['web'])), 20 * second))
+  for (const reader of readers)
+    assert.ok(allocationsAt(reader).some(({ member }) => member === victim.id))
+})
+
 shards('a large job stops in waves', () => {
   const cluster = new Cluster()
   const small = [{ ...tasks[0], resources: { cpu: 10, memory: 16 } }]
