@@ -15,6 +15,9 @@ const peersMax = 4000
 type View = Pick<ClusterView, 'allocations' | 'job' | 'jobIds' | 'specs' | 'node' | 'volumes'> &
   MeshViews
 
+/** A slot, or the node of a system job's instance. */
+type InstanceKey = number | string
+
 /** Most tasks do not ask, and then nobody looks. */
 export function asksForPeers(task: TaskSpec): boolean {
   return /\{starling\.peers\.|PEERS_/.test(JSON.stringify(task))
@@ -23,26 +26,28 @@ export function asksForPeers(task: TaskSpec): boolean {
 /**
  * Returns, for each port of the job, the addresses of its instances, healthy or not, in the order of their slots. A
  * slot that does not run now is among them by its stable ports, if it has a volume and so comes back to the same node.
- * Those who start meanwhile know it then, too.
+ * Those who start meanwhile know it then, too. A system job has the same slot on each node, so it is listed by node.
  */
 export function peersOf(view: View, job: JobId): { readonly [port: string]: string } {
-  const peers = new Map<string, Map<number, string>>()
+  const isSystem = view.specs(job)?.spec.type === 'system'
+  const keyOf = (slot: number, member: string): InstanceKey => (isSystem ? member : slot)
+  const peers = new Map<string, Map<InstanceKey, string>>()
   const add = (
-    slot: number,
+    key: InstanceKey,
     host: string | undefined,
     ports: { readonly [name: string]: number },
   ) => {
     if (host === undefined) return
     for (const [name, port] of Object.entries(ports)) {
-      const bySlot = peers.get(name) ?? new Map<number, string>()
-      peers.set(name, bySlot.set(slot, formatHostPort({ host, port })))
+      const bySlot = peers.get(name) ?? new Map<InstanceKey, string>()
+      peers.set(name, bySlot.set(key, formatHostPort({ host, port })))
     }
   }
   for (const { slot, member, ports } of restingPlaces(view, job))
-    add(slot, nextHostOf(view, member), ports)
+    add(keyOf(slot, member), nextHostOf(view, member), ports)
   // While a slot gets a new instance, the newer one counts.
   for (const { body, member } of view.allocations({ job }).slice(0, peersMax))
-    if (isLive(body.state)) add(body.slot, view.hostOf({ member, body }), body.ports)
+    if (isLive(body.state)) add(keyOf(body.slot, member), view.hostOf({ member, body }), body.ports)
   return Object.fromEntries([...peers].map(([name, bySlot]) => [name, listed(bySlot)]))
 }
 
@@ -52,8 +57,8 @@ function nextHostOf(view: View, member: string): string | undefined {
   return block === undefined ? view.node(member)?.body?.host : nodeAddressIn(block)
 }
 
-function listed(bySlot: ReadonlyMap<number, string>): string {
-  const inOrder = [...bySlot].sort(([a], [b]) => a - b)
+function listed(bySlot: ReadonlyMap<InstanceKey, string>): string {
+  const inOrder = [...bySlot].sort(([a], [b]) => (a < b ? -1 : 1))
   return inOrder.map(([, address]) => address).join(',')
 }
 
