@@ -70,6 +70,8 @@ const jobFields = {
   trouble: optional(anyText),
   /** How many slots have such trouble. */
   troubled: whole,
+  /** What a failing `alert` check of an instance reports. */
+  alert: optional(anyText),
   /** It is there while the newest version is quarantined, because nodes went down soon after it started on them. */
   quarantine: optional(
     object({

@@ -256,6 +256,8 @@ export interface JobView extends JobCounts {
   trouble?: string | undefined
   /** How many slots have such trouble. */
   troubled: number
+  /** What a failing `alert` check of an instance reports. */
+  alert?: string
   /** Set while the newest version is quarantined, because nodes were lost with its unproven instances. */
   quarantine?: QuarantineView | undefined
 }

@@ -73,6 +73,11 @@ export function conditionOf({ conditions }: WithConditions, code: string): Condi
   return conditions?.find((each) => each.code === code)
 }
 
+/** Those that the agent finds itself. The task's own checks raise `alert`. */
+export function observedConditions({ conditions = [] }: WithConditions): Condition[] {
+  return conditions.filter(({ code }) => code !== 'alert')
+}
+
 /** The condition for which a task cannot answer where it is listed, whatever its health checks have said. */
 export function disablingCondition(task: WithConditions): Condition | undefined {
   return conditionOf(task, 'address-gone') ?? conditionOf(task, 'paused')

@@ -5,6 +5,7 @@ import type { Job } from '../placement/job/job.ts'
 import { isStrict } from '../placement/job/strict.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { AllocationBody } from '../records/allocation.ts'
+import { hasAlertCheck } from '../records/job/check.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { handoffTaskOf } from '../records/job/handoff.ts'
 import { fixedPorts, slotResources, stablePortNames } from '../records/job/job.ts'
@@ -30,6 +31,8 @@ export function canShardJob({ id, spec }: Job, placement: Placement, config: Con
   if (spec.type !== 'service' || isStrict(spec) || spec.volumes?.length) return false
   // The host of an instance that is removed waits for the higher ones.
   if (handoffTaskOf(spec) !== undefined) return false
+  // Summaries lack alerts, and any node may have to send them.
+  if (spec.tasks.some(hasAlertCheck)) return false
   // Capacity reports have neither ports nor devices.
   if (fixedPorts(spec).length + stablePortNames(spec).length > 0) return false
   if (hasDevices(slotResources(spec))) return false

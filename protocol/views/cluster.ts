@@ -30,6 +30,7 @@ import { newestVersionOf } from '../placement/job/deployment.ts'
 import { describeMixedImages } from '../placement/job/images.ts'
 import { isCurrent, type Job, jobRevision } from '../placement/job/job.ts'
 import { openHandoffOf } from '../placement/job/open-handoff.ts'
+import { serviceAlertOf } from '../placement/job/service-alert.ts'
 import { minHealthyOf } from '../placement/job/update-policy.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
@@ -412,6 +413,7 @@ function viewJob(job: Job, sources: Sources): JobView {
   const isSurplus = ({ body }: Placed): boolean =>
     body.handoff !== undefined && body.slot >= job.count
   const present = placed.filter((each) => !isLost(each) && !isSurplus(each))
+  const alert = serviceAlertOf(job, present)
   const handoff = openHandoffOf(job, placed)
   const { begun, ...summary } = summaryOf(job, sources) ?? countAllocations(job, present, sources)
   const { live, healthy } = summary
@@ -440,6 +442,7 @@ function viewJob(job: Job, sources: Sources): JobView {
     schedule: viewSchedule(job, scheduleSources(sources)),
     quarantine: viewQuarantine(job, sources),
     ...(handoff && { handoff }),
+    ...(alert && { alert }),
     ...summary,
     complete,
     failed,

@@ -5,6 +5,7 @@ import type { StopTask } from '../../protocol/contract/effect.ts'
 import type { Command } from '../../protocol/contract/request.ts'
 import { madeWayForChange } from '../../protocol/placement/job/stop-reasons.ts'
 import { readReason } from '../../protocol/records/cause.ts'
+import { observedConditions } from '../../protocol/records/condition.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { BegunTask, TaskWatcher } from '../machine/task-watcher.ts'
 import type { Simulator } from '../simulator/simulator.ts'
@@ -39,7 +40,10 @@ export class HandoffChecker implements TaskWatcher {
     const isRemoval = reason?.code === 'scaled-down' && reason.count !== 0
     const isRunning = runtime.running().some((task) => task.allocation === allocation)
     const isSettled = isRunning && life === start.life && nowUs > start.atUs + startUs
-    const wasHealthy = isSettled && body.wasHealthy && !body.tasks.some((task) => task.conditions)
+    const wasHealthy =
+      isSettled &&
+      body.wasHealthy &&
+      !body.tasks.some((task) => observedConditions(task).length > 0)
     if (!isRemoval && !(wasHealthy && madeWayForChange(body))) return
     const latest = runtime.handoffs.latest.get(allocation)
     if (latest?.isDone && latest.action === (isRemoval ? 'remove' : 'restart')) return

@@ -190,16 +190,22 @@ export class TaskRuntime {
     this.#begin(keyOf(allocation, task.name), effect, earlier)
   }
 
-  /** Reports each check of the task once, as passing. */
+  /** Reports each check of the task once, as passing. An `alert` check fails, which must change nothing else. */
   watch({ allocation, task }: WatchChecks): void {
     const { life } = this.#machine
     const key = keyOf(allocation, task.name)
     const watch = ++this.#lastWatch
     this.#watched.set(key, watch)
-    task.checks.forEach((_, check) => {
+    task.checks.forEach((spec, check) => {
       this.#later(firstCheckUs + healthyAfterUs(task) + check, () => {
         if (this.#watched.get(key) !== watch || !this.#running.has(key)) return
-        const report = { allocation, task: task.name, check, passing: true, output: '' }
+        const report = {
+          allocation,
+          task: task.name,
+          check,
+          passing: spec.for !== 'alert',
+          output: '',
+        }
         this.#machine.tell(life, { type: 'check-reported', ...report })
       })
     })

@@ -77,6 +77,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
   const hasPort = drawsShare(sizes.ports, random) || hasService
   const healthyUs = sizes.healthyAfter && drawn(random, durationRangeUs(sizes.healthyAfter), 'even')
   const isChecked = typeof healthyUs === 'number'
+  const purposes = [...(isChecked ? ['readiness'] : []), ...(sizes.handoff ? ['alert'] : [])]
   const task = {
     name: 'main',
     process: { command: sleepCommand(runsUs), ...(sizes.ownAddress && { ownAddress: true }) },
@@ -85,7 +86,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
       ...drawHarm(sizes, random),
       ...(isChecked && { [healthyAfter]: String(Math.floor(healthyUs / 1000)) }),
     },
-    ...(isChecked && { checks: [{ type: 'command', command: ['true'], for: 'readiness' }] }),
+    checks: purposes.map((purpose) => ({ type: 'command', command: ['true'], for: purpose })),
     resources: {
       ...(sizes.reserves ? { cpu: 0, memory: 0 } : { cpu, memory }),
       ...drawDevices(sizes, random),

@@ -1,11 +1,12 @@
 /** `starling alerts` with a real agent, and one receiver of each type. */
 import { once } from 'node:events'
+import { rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
-import { said, starling } from '../../scripts/testbed/client/command-line.ts'
+import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
 import { sleeper } from '../../scripts/testbed/client/shapes.ts'
 
 const test = suite('e2e/alerts')
@@ -60,6 +61,37 @@ test('a rollback reaches each receiver, and status and doctor name it', async ()
     assert.match((await starling(agent(), verb)).out, annotations.summary.slice(0, 40))
   await said(agent(), 'alerts rm slack')
   assert.not.match(await said(agent(), 'alerts'), 'slack')
+})
+
+test('an alert check reports the problem of a service, and leaves its instance alone', async () => {
+  const file = `${cluster.directory}/problem`
+  writeFileSync(file, 'missing replicas: 3')
+  const command = ['sh', '-c', `! cat ${file}`]
+  const check = {
+    type: 'command',
+    command,
+    for: 'alert',
+    grace: '0s',
+    interval: '200ms',
+    timeout: '1m',
+  }
+  const job = sleeper('store', 1, {}, { update: { minHealthyTime: '0s' } })
+  job.tasks[0].checks = [check]
+  await said(agent(), 'run - --wait', JSON.stringify(job))
+  const alert = async () => (await agent().get('/v1/jobs/store')).alert
+  await until(async () => (await alert()) === 'missing replicas: 3', 'it reports', 60_000)
+  for (const verb of ['alerts', 'status store', 'doctor'])
+    await says(agent(), verb, /missing\s+replicas:\s+3/)
+  await agent().kill()
+  rmSync(file)
+  agent().start()
+  await cluster.whole()
+  await until(async () => (await alert()) === undefined, 'the next agent ends it', 60_000)
+  const { items } = await agent().get('/v1/jobs/store/allocations')
+  assert.equal(
+    items.map(({ tasks }) => tasks[0].restarts),
+    [0],
+  )
 })
 
 test.run()

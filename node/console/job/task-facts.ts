@@ -10,6 +10,7 @@ const checkNames = {
   readiness: 'Readiness',
   liveness: 'Liveness',
   service: 'Service',
+  alert: 'Alert',
 }
 
 export function factsOfTask(task: TaskSpec): Fact[] {

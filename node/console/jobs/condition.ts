@@ -48,6 +48,7 @@ function ofService(job: Job): Condition {
     const what = isStarting ? 'starting' : 'not healthy yet'
     return { state: 'working', text: `${unwell} of ${count} ${what}` }
   }
+  if (job.alert) return { state: 'failing', text: job.alert }
   return { state: 'healthy', text: '' }
 }
 

@@ -1,8 +1,11 @@
 /** The problems that cause alerts. They are findings of the doctor's own rules, from the replicated state alone. */
+
 import type { JobId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { ClusterView, JobView } from '../../../protocol/contract/view.ts'
+import type { CheckSpec } from '../../../protocol/records/job/check.ts'
 import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
+import { durationMs } from '../../../protocol/records/job/duration.ts'
 import { jobAsList } from '../../api/whole-cluster.ts'
 import { flatMapInSlices } from '../../base/slices.ts'
 import { diagnose } from '../doctor/diagnose.ts'
@@ -20,6 +23,7 @@ const causes: ReadonlySet<string> = new Set([
   'job-down',
   'version-failed',
   'quarantined',
+  'service-degraded',
   'down',
   'quorum-lost',
   'quorum-at-risk',
@@ -89,6 +93,7 @@ export class Problems {
     const view = this.#sources.view()
     const found = job === undefined ? undefined : view.job(job)
     if (cause === 'job-down') return !found?.count || found.healthy > 0
+    if (cause === 'service-degraded') return found === undefined || hasBeenChecked(view, found)
     if (cause === 'version-failed') return !hasFailedVersion(found)
     if (cause === 'quorum-at-risk') return view.minority() === undefined
     if (!diskCauses.includes(cause)) return true
@@ -116,6 +121,24 @@ export class Problems {
   }
 }
 
+/** A task that has just started raises no alert, because its check has not failed often enough yet. */
+function hasBeenChecked(view: ClusterView, { id, activeSpec, healthy, count }: JobView): boolean {
+  const checks = activeSpec.tasks
+    .flatMap((task) => task.checks)
+    .filter((each) => each.for === 'alert')
+  if (checks.length === 0) return true
+  const since = view.time() - Math.max(...checks.map(firstFailureMs))
+  const tasks = view
+    .allocations({ job: id })
+    .flatMap(({ state, body }) => (state === 'running' ? body.tasks : []))
+  return healthy >= count && tasks.every(({ startedAt }) => (startedAt ?? 0) <= since)
+}
+
+function firstFailureMs({ delay = '0s', grace, failures, interval, timeout }: CheckSpec): number {
+  const runMs = durationMs(interval) + durationMs(timeout)
+  return Math.max(durationMs(delay), durationMs(grace)) + failures * runMs
+}
+
 function replacedFailure(view: ClusterView, job: JobView): JobView['deployment'] {
   if (view.time() > (job.deployment?.submittedAt ?? 0) + justFailedMs) return undefined
   const [, deployment] = view.deployments(job.id)
@@ -128,5 +151,10 @@ function hasFailedVersion(job: Pick<JobView, 'deployment'> | undefined): boolean
 
 function isUnwell(job: JobView): boolean {
   const lacksInstance = job.spec.type !== 'batch' && job.healthy < job.count
-  return lacksInstance || hasFailedVersion(job) || job.quarantine !== undefined
+  return (
+    lacksInstance ||
+    hasFailedVersion(job) ||
+    job.quarantine !== undefined ||
+    job.alert !== undefined
+  )
 }

@@ -7,6 +7,7 @@ import {
   areSameConditions,
   type Condition,
   conditionOf,
+  observedConditions,
 } from '../../../protocol/records/condition.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
@@ -83,7 +84,7 @@ export class TaskWatch {
       await fileLimit(facts),
     ]
     const conditions = found.filter((each) => each !== undefined)
-    if (!areSameConditions(conditions, task.conditions))
+    if (!areSameConditions(conditions, observedConditions(task)))
       tell({ type: 'task-examined', ...ref, restarts: task.restarts, conditions })
   }
 

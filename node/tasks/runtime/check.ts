@@ -42,7 +42,7 @@ export async function runCheck(
   try {
     switch (spec.type) {
       case 'command':
-        return resultOf(await exec(ref, spec.command ?? [], timeoutMs))
+        return resultOf(await exec(ref, spec.command ?? [], timeoutMs), spec.for === 'alert')
       case 'image':
         return resultOf(await exec(ref, await target.engine!.healthCommand(ref), timeoutMs))
       case 'http':
@@ -59,9 +59,9 @@ export async function runCheck(
 }
 
 /** The last line of the output usually says what is wrong. */
-function resultOf({ exitCode, output }: ExecResult): CheckResult {
+function resultOf({ exitCode, output }: ExecResult, isAlert = false): CheckResult {
   const last = output.trim().split('\n').at(-1)
-  const how = exitCode === null ? [] : [`exited with ${exitCode}`]
+  const how = exitCode === null || (isAlert && last) ? [] : [`exited with ${exitCode}`]
   return { passing: exitCode === 0, output: [...how, ...(last ? [last] : [])].join(': ') }
 }
 

@@ -1,14 +1,9 @@
 /** What the conditions of a running task make of it. */
 import type { Millis } from '../../base/id.ts'
-import {
-  areSameConditions,
-  type Condition,
-  conditionOf,
-  conditionsMax,
-} from '../../records/condition.ts'
+import { type Condition, conditionOf } from '../../records/condition.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { Reason } from '../../records/reasons.ts'
-import { settled, type TaskRun } from './task-state.ts'
+import { settled, type TaskRun, withConditions } from './task-state.ts'
 
 export interface Examined {
   readonly task: string
@@ -18,10 +13,9 @@ export interface Examined {
 
 export function examined(run: TaskRun, conditions: readonly Condition[]): TaskRun {
   // A restart that has begun keeps its cause.
-  if (run.restartCause !== null || areSameConditions(run.status.conditions, conditions)) return run
-  const { conditions: _, ...status } = run.status
-  if (conditions.length === 0) return { ...run, status }
-  return { ...run, status: { ...status, conditions: conditions.slice(0, conditionsMax) } }
+  if (run.restartCause !== null) return run
+  const status = withConditions(run.status, conditions, conditionOf(run.status, 'alert'))
+  return status === run.status ? run : { ...run, status }
 }
 
 /** Why the task has to start again at the new address of its node. A batch would lose its work, so it goes on. */

@@ -2,12 +2,14 @@
  * What the health checks of a task say. While a new task has its grace, a failing check only means that it is not
  * healthy yet. A task is restarted when a check fails that has passed before, or whose grace is over. A check for
  * readiness never restarts it, and one for liveness does not decide whether it is healthy. One for a service does
- * neither: it only says whether others are led to the task.
+ * neither: it only says whether others are led to the task. One for an alert only raises a condition.
  *
  * The driver counts the failures in a row. It reports when a check begins to pass or begins to fail.
  */
+
 import type { Millis } from '../../base/id.ts'
 import type { Event } from '../../contract/event.ts'
+import type { Condition } from '../../records/condition.ts'
 import type { CheckSpec } from '../../records/job/check.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import type { Reason } from '../../records/reasons.ts'
@@ -41,21 +43,34 @@ export function restartDueAt(
   state: CheckState,
   startedAt: Millis,
 ): Millis | undefined {
-  if (state.passing !== false || spec.for === 'readiness' || spec.for === 'service')
-    return undefined
+  if (state.passing !== false || spec.for === 'readiness' || isAdvisory(spec)) return undefined
   return state.hasPassed ? startedAt : startedAt + durationMs(spec.grace)
 }
 
 /** Whether the task may get requests, unless it stands by. */
 export function isReady(specs: readonly CheckSpec[], states: readonly CheckState[]): boolean {
   return states.every(
-    ({ passing }, i) => passing === true || specs[i]?.for === 'liveness' || isForService(specs[i]),
+    ({ passing }, i) => passing === true || specs[i]?.for === 'liveness' || isAdvisory(specs[i]),
   )
 }
 
 /** Whether a check says that services do not lead to the task now. */
 export function isStandby(specs: readonly CheckSpec[], states: readonly CheckState[]): boolean {
   return states.some(({ passing }, i) => passing !== true && isForService(specs[i]))
+}
+
+/** Such a check says nothing about the task's own health. */
+function isAdvisory(spec: CheckSpec | undefined): boolean {
+  return isForService(spec) || spec?.for === 'alert'
+}
+
+/** The condition that the first failing `alert` check raises. */
+export function alertOf(
+  specs: readonly CheckSpec[],
+  states: readonly CheckState[],
+): Condition | undefined {
+  const failing = states.find(({ passing }, i) => passing === false && specs[i]?.for === 'alert')
+  return failing && { code: 'alert', message: failing.answer || 'alert check failed' }
 }
 
 function isForService(spec: CheckSpec | undefined): boolean {
@@ -83,7 +98,7 @@ export function describeFailing(
   states: readonly CheckState[],
 ): Reason | undefined {
   const failing = states.findIndex(
-    ({ passing, answer }, i) => passing !== true && answer !== null && !isForService(specs[i]),
+    ({ passing, answer }, i) => passing !== true && answer !== null && !isAdvisory(specs[i]),
   )
   return failing < 0 ? undefined : describeCheck(specs, failing, states[failing]!)
 }

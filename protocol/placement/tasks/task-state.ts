@@ -12,18 +12,26 @@
  * Invariant: `mayRun` is true from the moment when a start is asked for until it is certain that nothing runs. An
  * allocation ends, and gives back its resources, only when none of its tasks may run.
  */
+
 import type { EffectId, Millis } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import { limits } from '../../base/limits.ts'
 import type { ObservedTask } from '../../contract/event.ts'
 import type { TaskStatus } from '../../records/allocation.ts'
 import { reasonFields, shortened, withReason } from '../../records/cause.ts'
+import {
+  areSameConditions,
+  type Condition,
+  conditionsMax,
+  observedConditions,
+} from '../../records/condition.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { countFailure, restartDelayMs } from '../job/restart.ts'
 import type { EndRule } from './end-rule.ts'
 import {
+  alertOf,
   assumed,
   type CheckReport,
   type CheckState,
@@ -142,8 +150,26 @@ export function started(
 
 export function checkReported(run: TaskRun, check: number, report: CheckReport): TaskRun {
   const checks = run.checks.with(check, reported(run.checks[check]!, report))
-  const failingCheck = describeFailing(run.spec?.checks ?? [], checks)
-  return { ...run, checks, status: withFailingCheck(run.status, failingCheck) }
+  const specs = run.spec?.checks ?? []
+  const status = withFailingCheck(run.status, describeFailing(specs, checks))
+  // After a restart of the agent, the alert stays until its own check has a result.
+  if (specs[check]?.for !== 'alert' || report.passing === null) return { ...run, checks, status }
+  return {
+    ...run,
+    checks,
+    status: withConditions(status, observedConditions(status), alertOf(specs, checks)),
+  }
+}
+
+export function withConditions(
+  status: TaskStatus,
+  observed: readonly Condition[],
+  alert: Condition | undefined,
+): TaskStatus {
+  const conditions = [...observed, ...(alert ? [alert] : [])].slice(0, conditionsMax)
+  if (areSameConditions(status.conditions, conditions)) return status
+  const { conditions: _, ...others } = status
+  return conditions.length === 0 ? others : { ...others, conditions }
 }
 
 /** The status stays the same object where nothing differs, so that nothing is written. */

@@ -64,6 +64,8 @@ export const checkSchema = refine(
           service:
             'selects the instances that get service traffic, such as a database primary. The others stay healthy ' +
             'as standbys',
+          alert:
+            'reports a problem of the service, such as missing replicas. It affects neither traffic nor restarts',
         }),
       ),
     ),
@@ -124,8 +126,8 @@ export const checkSchema = refine(
       withDefault(duration, '30s'),
     ),
     failures: described(
-      'How many consecutive failures fail the check. The task then restarts, unless the check is for `readiness` ' +
-        'or `service`.',
+      'How many consecutive failures fail the check. The task then restarts, unless the check is for `readiness`, ' +
+        '`service` or `alert`.',
       withDefault(integer(1, 100), 3),
     ),
   }),
@@ -163,3 +165,7 @@ export function goodStatuses(status: number | string = '200-399'): { from: numbe
 }
 
 export type CheckSpec = Infer<typeof checkSchema>
+
+export function hasAlertCheck({ checks }: { readonly checks: readonly CheckSpec[] }): boolean {
+  return checks.some((check) => check.for === 'alert')
+}

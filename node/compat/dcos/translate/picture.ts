@@ -126,7 +126,7 @@ export function pictureOfMounts(job: JobSpec) {
 function healthCheckOf(check: CheckSpec, task: TaskSpec): HealthCheck[] {
   const { type, command = [] } = check
   const portIndex = task.ports.findIndex(({ name }) => name === check.port)
-  if (check.for === 'startup' || check.for === 'service') return []
+  if (check.for === 'startup' || check.for === 'service' || check.for === 'alert') return []
   const times = {
     ...{ gracePeriodSeconds: secondsOf(check.grace), intervalSeconds: secondsOf(check.interval) },
     ...{ timeoutSeconds: secondsOf(check.timeout), delaySeconds: secondsOf(check.delay ?? '0s') },

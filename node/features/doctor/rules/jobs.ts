@@ -3,7 +3,13 @@ import { isStuck } from '../../../../protocol/records/job/handoff.ts'
 import { type Facts, type Finding, findingsMax } from './facts.ts'
 import { problem, type Rule, warning } from './rule.ts'
 
-export const jobRules: readonly Rule[] = [quarantines, failedVersions, mixedImages, stuckHandoffs]
+export const jobRules: readonly Rule[] = [
+  quarantines,
+  failedVersions,
+  mixedImages,
+  stuckHandoffs,
+  serviceAlerts,
+]
 
 function quarantines({ jobs = [] }: Facts): Finding[] {
   // A run that was dispatched has the quarantine of its job.
@@ -31,6 +37,15 @@ function stuckHandoffs({ jobs = [] }: Facts): Finding[] {
       `Run \`starling scale ${id} ${handoff.slot + 1}\`. Fix the cause, and then scale down again.`,
     )
     return { ...finding, job: id }
+  })
+  return findings.slice(0, findingsMax)
+}
+
+function serviceAlerts({ jobs = [] }: Facts): Finding[] {
+  const findings = jobs.flatMap(({ id, alert }) => {
+    if (alert === undefined) return []
+    const remedy = `\`starling status ${id}\` shows its instances.`
+    return { ...warning('service-degraded', `The job ${id} reports: ${alert}.`, remedy), job: id }
   })
   return findings.slice(0, findingsMax)
 }

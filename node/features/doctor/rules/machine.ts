@@ -1,6 +1,7 @@
 /** These rules judge each living node by what it tells of its own machine. */
 
 import type { Condition } from '../../../../protocol/records/condition.ts'
+import { observedConditions } from '../../../../protocol/records/condition.ts'
 import { nodeConditions } from '../../../../protocol/records/node-conditions.ts'
 import { conditionsIn, conditionsOfNode, mergeConditions } from '../../../base/conditions.ts'
 import { judgeCondition, judgeTaskCondition } from './conditions.ts'
@@ -25,7 +26,7 @@ function conditionsOf(node: Patient): Condition[] {
 
 function tasks({ checkup }: Patient, name: string): Finding[] {
   return (checkup?.tasks ?? []).flatMap((task) =>
-    task.conditions.map((condition) => judgeTaskCondition(task, name, condition)),
+    observedConditions(task).map((condition) => judgeTaskCondition(task, name, condition)),
   )
 }
 

@@ -61,6 +61,22 @@ test('a new service that waits for its migration is not down', async () => {
   await expect()
 })
 
+test('a degraded service is not resolved by a restart, before its check could fail again', async () => {
+  const { world, expect } = await cluster()
+  const checks = [{ type: 'command', command: ['replicas'], for: 'alert', delay: '4m' }]
+  const submit = (version) =>
+    world.agents.submit('n1', web([], { tasks: [{ ...web([version]).tasks[0], checks }] }))
+  submit('one')
+  await expect()
+  const [{ member, body }] = world.agents.core('n1').view().allocations({ job: 'web' })
+  const report = { allocation: body.id, task: 'main', check: 0, passing: false, output: 'behind' }
+  world.agents.tell(member, { type: 'check-reported', ...report })
+  await expect('+service-degraded web')
+  submit('two')
+  await expect()
+  await expect('-service-degraded web')
+})
+
 test('the loss of the sender is told once, with its service and the quorum', async () => {
   const { world, expect } = await cluster()
   const constraints = [{ attribute: 'node.name', operator: '=', value: owner }]

@@ -96,3 +96,18 @@ tests:
               summary: Without its largest node, c would have no room for all that runs
               description: "`starling what-if --power-off NODE` says what would wait. Add a machine, or let jobs ask for less."
       - { eval_time: 125m, alertname: StarlingNoRoomToLoseANode }
+
+  - name: only the condition of an alert check means a degraded service
+    interval: 1m
+    input_series:
+      - { series: 'starling_task_condition{job="c", job_name="kafka", code="alert"}', values: 1x5 stale }
+      - { series: 'starling_task_condition{job="c", job_name="web", code="paused"}', values: 1x10 }
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: StarlingServiceDegraded
+        exp_alerts:
+          - exp_labels: { job: c, job_name: kafka, severity: warning }
+            exp_annotations:
+              summary: An alert check of kafka is failing
+              description: "`starling status kafka` shows what it reports."
+      - { eval_time: 8m, alertname: StarlingServiceDegraded }

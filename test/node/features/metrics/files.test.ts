@@ -55,6 +55,17 @@ async function everything() {
   world.agents.advance(3000)
   world.agents.powerOff('d')
   world.agents.advance(30_000)
+  for (const { member, body } of world.agents.core('a').view().allocations({ job: 'web' })) {
+    const conditions = [{ code: 'file-limit', message: 'too many files' }]
+    const event = {
+      type: 'task-examined',
+      allocation: body.id,
+      task: 'main',
+      restarts: 0,
+      conditions,
+    }
+    if (member !== 'd') world.agents.tell(member, event)
+  }
   return await world.samples(['a', 'b', 'c'])
 }
 

@@ -24,6 +24,14 @@ groups:
           summary: "{{ $labels.job_name }} has instances that find no place: {{ $value }}"
           description: "`starling why {{ $labels.job_name }}` says what each node lacks."
 
+      - alert: StarlingServiceDegraded
+        expr: max by (job, job_name) (starling_task_condition{code="alert"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "An alert check of {{ $labels.job_name }} is failing"
+          description: "`starling status {{ $labels.job_name }}` shows what it reports."
+
       - alert: StarlingBatchFailed
         expr: max by (job, job_name) (last_over_time(starling_job_failed[2m])) > 0
         labels: { severity: warning }

@@ -1,5 +1,5 @@
 package: prometheus
-version: 2.34.0-4
+version: 2.34.0-5
 description: Prometheus with the metrics of all agents, a dashboard and alert rules
 licence: Apache-2.0
 options:
