@@ -55,7 +55,9 @@ function stepsOf(found: Package): Step[] {
     { what: 'restart', words: ['restart', name, '--wait', '--timeout', limit] },
     // Workers need a while to find a master that has started anew.
     { ...status, patienceMs: 120_000 },
-    ...(secrets.some((secret) => secret.endsWith('-password')) ? withNewPassword : []),
+    ...(secrets.some((secret) => typeof secret === 'string' && secret.endsWith('-password'))
+      ? withNewPassword
+      : []),
     { what: 'uninstall', words: removing(found) },
     ...needed.map((each) => ({ what: `uninstall ${each.package}`, words: removing(each) })),
   ]

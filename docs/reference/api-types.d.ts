@@ -678,7 +678,7 @@ export interface Schemas {
       }>
       checks?: ReadonlyArray<{
         type: "http" | "tcp" | "command" | "grpc" | "image"
-        for?: "startup" | "readiness" | "liveness" | "service"
+        for?: "startup" | "readiness" | "liveness" | "service" | "alert"
         port?: string
         loopback?: boolean
         path?: string
@@ -936,6 +936,7 @@ export interface Schemas {
       }
       trouble?: string
       troubled: number
+      alert?: string
       quarantine?: { reason: string; nodes: ReadonlyArray<string>; retryAt?: number }
       images?: Record<string, string>
       mixedImages?: string
@@ -1198,7 +1199,7 @@ export interface Schemas {
           }>
           checks?: ReadonlyArray<{
             type: "http" | "tcp" | "command" | "grpc" | "image"
-            for?: "startup" | "readiness" | "liveness" | "service"
+            for?: "startup" | "readiness" | "liveness" | "service" | "alert"
             port?: string
             loopback?: boolean
             path?: string
@@ -1433,6 +1434,7 @@ export interface Schemas {
     }
     trouble?: string
     troubled: number
+    alert?: string
     quarantine?: { reason: string; nodes: ReadonlyArray<string>; retryAt?: number }
     images?: Record<string, string>
     mixedImages?: string
@@ -1695,7 +1697,7 @@ export interface Schemas {
         }>
         checks?: ReadonlyArray<{
           type: "http" | "tcp" | "command" | "grpc" | "image"
-          for?: "startup" | "readiness" | "liveness" | "service"
+          for?: "startup" | "readiness" | "liveness" | "service" | "alert"
           port?: string
           loopback?: boolean
           path?: string
@@ -2322,7 +2324,7 @@ export interface Schemas {
         }>
         checks?: ReadonlyArray<{
           type: "http" | "tcp" | "command" | "grpc" | "image"
-          for?: "startup" | "readiness" | "liveness" | "service"
+          for?: "startup" | "readiness" | "liveness" | "service" | "alert"
           port?: string
           loopback?: boolean
           path?: string
@@ -4155,6 +4157,7 @@ export interface Schemas {
         fixed?: string
         needs?: string
       }>
+      versions?: ReadonlyArray<string>
     }>
     cursor?: string
   }
@@ -4488,7 +4491,7 @@ export interface Schemas {
           }>
           checks?: ReadonlyArray<{
             type: "http" | "tcp" | "command" | "grpc" | "image"
-            for?: "startup" | "readiness" | "liveness" | "service"
+            for?: "startup" | "readiness" | "liveness" | "service" | "alert"
             port?: string
             loopback?: boolean
             path?: string

@@ -7,7 +7,7 @@ import { sourceSchema } from '../../../protocol/records/job/artifact.ts'
 import { writeWholeFile } from '../../base/whole-file.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { dependenciesOf } from '../../features/artifacts/maven/dependencies.ts'
-import { packageFileOf } from '../../features/packages/sources.ts'
+import { packageFileOf, versionsFileOf } from '../../features/packages/sources.ts'
 import { type CommonOptions, clientOf, print, talking } from '../command.ts'
 import { readInput } from '../job-file.ts'
 import { digestsOf, type Found } from '../source-digests.ts'
@@ -33,9 +33,22 @@ export function addLock(program: Command): void {
 }
 
 export async function lock(path: string, options: LockOptions, command: Command): Promise<void> {
-  const { update = false, dependencies = false } = options
   const file = await packageFileOf(path)
   const given = await readInput(file)
+  await lockFile(file, given, options, command)
+  const versions = readOr(file, () => versionsFileOf(file, given))
+  if (versions === undefined) return
+  print(`${versions}:\n`)
+  await lockFile(versions, await readInput(versions), options, command)
+}
+
+async function lockFile(
+  file: string,
+  given: string,
+  options: LockOptions,
+  command: Command,
+): Promise<void> {
+  const { update = false, dependencies = false } = options
   const read = <T>(from: () => T): T => readOr(file, from)
   const text = dependencies ? await withDependencies(given, read) : given
   const all = read(() => entriesIn(text))

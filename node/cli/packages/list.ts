@@ -5,6 +5,7 @@ import { CommandFailure } from '../../client/failure.ts'
 import { optionsIn } from '../../features/packages/labels.ts'
 import type { Package } from '../../features/packages/package.ts'
 import { findPackage, listPackages } from '../../features/packages/sources.ts'
+import { versionOf, withArtifacts } from '../../features/packages/versions.ts'
 import { type CommonOptions, print, printJson, reading } from '../command.ts'
 import { table } from '../text/table.ts'
 import { explained, type InstalledJob, installedJobs } from './installed.ts'
@@ -19,7 +20,10 @@ export function addPackages(program: Command): void {
       ]
       if (options.json)
         return printJson({
-          items: packages.map((each) => ({ ...each, installedAs: namesOf(each.package) })),
+          items: packages.map((each) => ({
+            ...asListed(each),
+            installedAs: namesOf(each.package),
+          })),
         })
       const rows = packages.map(({ package: name, version, description }) => [
         ...[name, version, namesOf(name).join(', ') || '-', description],
@@ -48,9 +52,22 @@ export function addPackages(program: Command): void {
         ])
       })
       const { package: name, version, description, licence, options } = found
-      if (json) printJson({ package: name, version, description, licence, options })
+      const versions = found.versions?.map((each) => each.version)
+      if (json) printJson({ package: name, version, description, licence, options, versions })
       else print(describe(found))
     })
+}
+
+/** Programs read `artifacts`, `secrets` and `ready` as plain values. They get no conditional items. */
+function asListed(found: Package): object {
+  const version = versionOf(found, found.options.version?.default)
+  const isText = (item: unknown): boolean => typeof item === 'string'
+  return {
+    ...found,
+    jobs: version ? withArtifacts(found.jobs, version) : found.jobs,
+    secrets: found.secrets.filter(isText),
+    ready: Array.isArray(found.ready) ? found.ready.filter(isText).join('\n') : found.ready,
+  }
 }
 
 function showOptions(installed: readonly InstalledJob[]): string {
@@ -69,5 +86,10 @@ function describe(found: Package): string {
     ...[name, option.type, String(option.default), option.description],
   ])
   if (rows.length === 0) return `${head}${licence}It has no options.\n`
-  return `${head}${licence}\n${table(['OPTION', 'TYPE', 'DEFAULT', 'DESCRIPTION'], rows)}`
+  return `${head}${licence}\n${table(['OPTION', 'TYPE', 'DEFAULT', 'DESCRIPTION'], rows)}${showVersions(found)}`
+}
+
+function showVersions({ versions = [] }: Package): string {
+  const rows = versions.map(({ version, from }) => [version, from.join(', ') || '-'])
+  return rows.length === 0 ? '' : `\n${table(['VERSION', 'CAN REPLACE'], rows)}`
 }

@@ -52,7 +52,7 @@ export function InstalledPage({ installed, found }: InstalledPageProps) {
                 <td>
                   <a href={linkTo('jobs', job.id)}>{job.id}</a>
                 </td>
-                <td class="cut quiet">{conditionOf(job).text}</td>
+                <td class="cut quiet">{job.alert ?? conditionOf(job).text}</td>
               </tr>
             ))}
           </Rows>

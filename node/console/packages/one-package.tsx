@@ -1,5 +1,7 @@
 /** One package: a form with its options, and what installing it, or changing it, would do. */
+
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import { splitVersion } from '../../features/packages/labels.ts'
 import type { ListedPackage } from '../../features/packages/routes.ts'
 import { goTo, linkTo } from '../data/address.ts'
 import { jobs } from '../data/cluster.ts'
@@ -54,7 +56,7 @@ export function InstallPage({ found, taken }: Omit<OnePackageProps, 'installed'>
               onInput={({ currentTarget }) => setName(currentTarget.value)}
             />
           </label>
-          <OptionFields options={found.options} values={values} onChange={setValues} />
+          <OptionFields found={found} values={values} onChange={setValues} />
         </form>
         <Preview review={order.review.value} />
       </div>
@@ -71,13 +73,15 @@ export function UpgradeForm(props: { found: ListedPackage; installed: Installed 
     await order.submit()
     jobs.refresh()
   }
-  const isNewer = installed.version !== found.version
-  const word = isNewer ? `Upgrade to ${found.version}` : 'Apply'
+  const version = found.versions
+    ? values.version + splitVersion(found.version).revision
+    : found.version
+  const word = installed.version === version ? 'Apply' : `Upgrade to ${version}`
   return (
     <div class="workshop">
       <Section title="Options">
         <form class="order" onSubmit={(event) => event.preventDefault()}>
-          <OptionFields options={found.options} values={values} onChange={setValues} />
+          <OptionFields found={found} values={values} onChange={setValues} />
           <span class="buttons">
             <Submit review={order.review.value} word={word} run={change} />
           </span>
@@ -108,8 +112,10 @@ function freeName(name: string, taken: readonly string[]): string {
 }
 
 /** As they are installed, or else as the package has them. */
-function valuesOf({ options }: ListedPackage, installed: Installed | undefined): Options {
+function valuesOf({ options, versions }: ListedPackage, installed: Installed | undefined): Options {
   const values = Object.entries(options).map(([name, { type, default: usual }]) => {
+    if (name === 'version' && versions && installed)
+      return [name, splitVersion(installed.version).program]
     const written = installed?.options[name]
     if (written === undefined) return [name, usual]
     if (type === 'integer') return [name, Number(written)]

@@ -1,18 +1,23 @@
 /** The fields of a form that is made from the options of a package. */
+
 import type { PackageOption } from '../../features/packages/package.ts'
+import type { ListedPackage } from '../../features/packages/routes.ts'
 import type { Options } from './order.ts'
 
 interface OptionFieldsProps {
-  readonly options: { readonly [name: string]: PackageOption }
+  readonly found: ListedPackage
   readonly values: Options
   readonly onChange: (values: Options) => void
 }
 
-export function OptionFields({ options, values, onChange }: OptionFieldsProps) {
-  return Object.entries(options).map(([name, option]) => (
+export function OptionFields({ found, values, onChange }: OptionFieldsProps) {
+  return Object.entries(found.options).map(([name, option]) => (
     <label key={name} for={`option-${name}`}>
       <span>
-        {name} <small class="quiet">{noteOn(option)}</small>
+        {name}{' '}
+        <small class="quiet">
+          {(name === 'version' && found.versions?.join(', ')) || noteOn(option)}
+        </small>
       </span>
       <Field
         id={`option-${name}`}

@@ -2,11 +2,13 @@
  * What it takes to install a package, or to upgrade it: the jobs that are submitted, and those that are deleted. Both
  * the command line and the API plan it here. Nothing is changed.
  */
+
 import { idProblem } from '../../../protocol/records/job/job-id.ts'
-import { installationOf, type Labels, optionsIn } from './labels.ts'
+import { installationOf, optionsIn, type PresentJob } from './labels.ts'
 import { type Package, PackageFailure } from './package.ts'
 import { type Rendered, render } from './render.ts'
 import { readOption, type Values } from './values.ts'
+import { planVersionStep, programVersionOf } from './versions.ts'
 
 export interface Order {
   /** The id of the first job. */
@@ -14,11 +16,6 @@ export interface Order {
   /** The options that somebody has set. */
   readonly given: Values
   readonly isUpgrade: boolean
-}
-
-interface PresentJob {
-  readonly id: string
-  readonly spec: { readonly labels: Labels }
 }
 
 export interface Installing extends Rendered {
@@ -47,11 +44,13 @@ export function planInstallation(
   const wasSame = installationOf(name, stopped?.spec.labels ?? {})?.package === found.package
   const earlier = earlierOptions(found, isUpgrade || !wasSame ? before : [stopped!])
   const all = { ...earlier, ...given }
-  const rendered = render(found, name, all)
+  const step =
+    isUpgrade && found.versions ? planVersionStep(found, before, String(all.version)) : {}
+  const rendered = render(found, name, all, step)
   const replaced = Object.fromEntries(
     Object.entries(earlier).filter(([option, value]) => isUpgrade && all[option] !== value),
   )
-  requireChangeable(found, replaced)
+  if (isUpgrade) requireChangeable(found, earlier, all)
   const own = before.map(({ id }) => id)
   const wanted = rendered.jobs.map(({ id }) => String(id))
   const foreign = present.find(({ id }) => wanted.includes(id) && !own.includes(id))
@@ -60,8 +59,10 @@ export function planInstallation(
       `there is another job ${foreign.id}; choose another name with --as NAME`,
     )
   const dropped = own.filter((id) => !wanted.includes(id))
+  // The package may no longer have the files of the installed version.
+  const unchanged = found.versions ? { ...earlier, version: all.version! } : earlier
   const jobs = isUpgrade
-    ? keepCounts(rendered.jobs, render(withoutNamedCounts(found, given), name, earlier).jobs)
+    ? keepCounts(rendered.jobs, render(withoutNamedCounts(found, given), name, unchanged).jobs)
     : rendered.jobs
   const isKept = ([option, value]: [string, unknown]) =>
     !isUpgrade && !Object.hasOwn(given, option) && value !== found.options[option]!.default
@@ -86,9 +87,11 @@ function requireFitting(
     )
 }
 
-function requireChangeable({ options }: Package, replaced: Values): void {
-  for (const option of Object.keys(replaced)) {
-    const { fixed } = options[option]!
+/** An installation from before an option counts as having its default. */
+function requireChangeable(found: Package, earlier: Values, wanted: Values): void {
+  for (const [option, value] of Object.entries(wanted)) {
+    const { fixed, default: usual } = found.options[option]!
+    if (value === (earlier[option] ?? usual)) continue
     if (fixed !== undefined)
       throw new PackageFailure(`an upgrade cannot change the option ${option}: ${fixed}`)
   }
@@ -96,7 +99,11 @@ function requireChangeable({ options }: Package, replaced: Values): void {
 
 /** Without those that the package has lost since. */
 function earlierOptions(found: Package, [first]: readonly PresentJob[]): Values {
-  const written = first === undefined ? {} : optionsIn(first.spec.labels)
+  if (first === undefined) return {}
+  const written = {
+    ...(found.versions && { version: programVersionOf(first) }),
+    ...optionsIn(first.spec.labels),
+  }
   const known = Object.entries(written).filter(([option]) => Object.hasOwn(found.options, option))
   return Object.fromEntries(
     known.map(([option, text]) => [option, readOption(found, option, text)]),

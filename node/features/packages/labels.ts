@@ -4,16 +4,29 @@ const packageLabel = 'package'
 const installedAs = 'package.name'
 const jobLabel = 'package.job'
 const versionLabel = 'package.version'
+export const previousVersionLabel = 'package.previous'
 const optionPrefix = 'package.option.'
 const secretPrefix = 'package.secret.'
 
 export type Labels = { readonly [name: string]: string }
+
+export interface PresentJob {
+  readonly id: string
+  readonly spec: { readonly labels: Labels }
+  readonly deployment?: { readonly state: string } | undefined
+}
 
 export interface Installation {
   readonly package: string
   /** The id of its first job. */
   readonly name: string
   readonly version: string
+}
+
+/** `4.4.0-2` is the program's version `4.4.0`, and the package's revision `-2`. */
+export function splitVersion(version: string): { program: string; revision: string } {
+  const program = version.replace(/-\d+$/, '')
+  return { program, revision: version.slice(program.length) }
 }
 
 export function labelsOf(

@@ -3,16 +3,19 @@
  * into a text that is parsed afterwards, so no value can change what the package is.
  */
 
+import { limits } from '../../../protocol/base/limits.ts'
 import {
   anything,
   check,
   dictionary,
   type Infer,
+  isPlainObject,
   list,
   literal,
   object,
   optional,
   refine,
+  type Schema,
   text,
   withDefault,
 } from '../../../protocol/base/schema.ts'
@@ -41,22 +44,60 @@ const optionSchema = refine(optionShape, (option, path, complain) => {
   if (problem !== undefined) complain(`${path}.default`, problem)
 })
 
-const packageSchema = object({
+const versionName = text({ min: 1, max: 40 })
+
+const versionSchema = object({
+  version: versionName,
+  /** The installed versions that a rolling update may replace with this one. */
+  from: withDefault(list(versionName, 64), []),
+  artifacts: withDefault(list(value, limits.artifactsPerTask), []),
+})
+
+/** A text, or `{ if: OPTION, then: TEXT }`. */
+function conditional(plain: Schema<string>): Schema<unknown> {
+  // biome-ignore lint/suspicious/noThenProperty: the package format has this field
+  const item = object({ if: text({ min: 1, max: 32 }), then: plain })
+  return {
+    json: { anyOf: [plain.json, item.json] },
+    read: (given, path, issues) => (isPlainObject(given) ? item : plain).read(given, path, issues),
+  }
+}
+
+const note = text({ min: 1, max: 4000 })
+const notes = list(conditional(note), 32, 1)
+
+const readySchema: Schema<unknown> = {
+  json: { anyOf: [note.json, notes.json] },
+  read: (given, path, issues) => (Array.isArray(given) ? notes : note).read(given, path, issues),
+}
+
+const packageShape = object({
   package: text({ min: 1, max: 63, pattern: /^[a-z][a-z0-9-]*$/, hint: 'must be a DNS label' }),
   version: text({ min: 1, max: 63 }),
   description: sentence,
   licence: optional(text({ max: 200 })),
   options: withDefault(dictionary(optionSchema, 64, nameOfOption), {}),
+  /** See versions.ts. */
+  versions: optional(list(versionSchema, 64, 1)),
   /** What is computed from the options, see values.ts. */
   values: withDefault(dictionary(value, 64, nameOfOption), {}),
   /** Secrets with a random value that are set before the jobs, unless they are there. */
-  secrets: withDefault(list(text({ min: 1, max: 200 }), 16), []),
+  secrets: withDefault(list(conditional(text({ min: 1, max: 200 })), 16), []),
   jobs: list(value, 32, 1),
   /** What a person reads once all of it is up. */
-  ready: optional(text({ min: 1, max: 4000 })),
+  ready: optional(readySchema),
+})
+
+const packageSchema = refine(packageShape, ({ versions, options }, _, complain) => {
+  if (versions === undefined) return
+  const names = new Set<unknown>(versions.map(({ version }) => version))
+  if (names.size < versions.length) complain('versions', 'must not have a version twice')
+  if (!names.has(options.version?.default))
+    complain('options.version', 'must be a text option whose default is among the versions')
 })
 
 export type Package = Infer<typeof packageSchema>
+export type ProgramVersion = Infer<typeof versionSchema>
 export type PackageOption = Infer<typeof optionSchema>
 export type { OptionValue }
 
@@ -76,7 +117,7 @@ export function checkPackage(source: string, given: unknown): Package {
   throw new PackageFailure(`${source} is not a valid package: ${issues.slice(0, 5).join('; ')}`)
 }
 
-function yamlOf(source: string, written: string): unknown {
+export function yamlOf(source: string, written: string): unknown {
   try {
     return parseYaml(written, { merge: true })
   } catch (error) {

@@ -12,6 +12,7 @@ import {
   text,
   withDefault,
 } from '../../../protocol/base/schema.ts'
+import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
 import { anyText } from '../../api/shapes.ts'
@@ -21,6 +22,7 @@ import { paging } from '../../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route, type Shape } from '../../http/route.ts'
 import { planInstallation } from './installation.ts'
+import { installationOf, type PresentJob } from './labels.ts'
 import { type OptionValue, optionShape, type Package, PackageFailure } from './package.ts'
 import { findOwnPackage, listPackages } from './sources.ts'
 
@@ -30,13 +32,15 @@ const packageShape = objectShape('Package', {
   description: anyText,
   licence: optional(anyText),
   options: dictionary(optionShape, 64),
+  /** The values that the option `version` can have. */
+  versions: optional(list(anyText, 64)),
 })
 
 /** A package without its jobs. */
 export type ListedPackage = Pick<
   Package,
   'package' | 'version' | 'description' | 'licence' | 'options'
->
+> & { readonly versions?: readonly string[] | undefined }
 
 const orderSchema = object({
   /** The id of its first job. @default the name of the package */
@@ -97,7 +101,7 @@ export function packageRoutes(backend: Backend): Route[] {
           } = planInstallation(
             found,
             order,
-            view.jobIds().map((id) => view.specs(id)!),
+            view.jobIds().map((id) => presentJob(view, id, name)),
           )
           const secrets = planned.secrets.filter((secret) => view.secret(secret) === undefined)
           return { ...planned, secrets }
@@ -109,8 +113,16 @@ export function packageRoutes(backend: Backend): Route[] {
   ]
 }
 
-function toListed({ package: name, version, description, licence, options }: Package) {
-  return { package: name, version, description, ...(licence && { licence }), options }
+/** Only the rollouts of the installation itself matter. */
+function presentJob(view: ClusterView, id: string, name: string): PresentJob {
+  const job = view.specs(id)!
+  return installationOf(id, job.spec.labels)?.name === name ? view.job(id)! : job
+}
+
+function toListed(found: Package): ListedPackage {
+  const { package: name, version, description, licence, options } = found
+  const versions = found.versions?.map((each) => each.version)
+  return { package: name, version, description, ...(licence && { licence }), options, versions }
 }
 
 function explain(code: 'not-found' | 'invalid'): (error: unknown) => never {

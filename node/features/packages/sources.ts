@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { misspelt } from '../../../protocol/base/nearest.ts'
 import { readTextFile } from '../../base/decode-text.ts'
 import { Slices } from '../../base/slices.ts'
-import { type Package, PackageFailure, readPackage } from './package.ts'
+import { checkPackage, type Package, PackageFailure, yamlOf } from './package.ts'
 
 const ownDirectory = fileURLToPath(new URL('./catalog/', import.meta.url))
 /** The build writes it. The first large YAML file that an agent parses would block it for almost 0.1 s. */
@@ -50,10 +50,10 @@ async function ownPackages(): Promise<Map<string, string>> {
 
 /** `where` is the name of a package that comes with Starling, the path of a file, or a URL. */
 export async function findPackage(where: string): Promise<Package> {
-  if (/^https?:\/\//.test(where)) {
-    const found = readPackage(where, await download(where))
-    return await withFiles(found, (name) => download(new URL(name, where).href))
-  }
+  if (/^https?:\/\//.test(where))
+    return await assemble(where, await download(where), (name) =>
+      download(new URL(name, where).href),
+    )
   if (where.includes('/') || isPackageFile.test(where)) return await readFrom(where)
   return await findOwnPackage(where).catch(async (error: Error) => {
     const file = await fileNamedAs(where)
@@ -97,8 +97,33 @@ export async function packageFileOf(path: string): Promise<string> {
 
 async function readFrom(path: string): Promise<Package> {
   const file = await packageFileOf(path)
-  const found = readPackage(file, await readText(file))
-  return await withFiles(found, (name) => readText(join(dirname(file), name)))
+  return await assemble(file, await readText(file), (name) => readText(join(dirname(file), name)))
+}
+
+/** `read` gets the files beside the package. */
+async function assemble(
+  source: string,
+  written: string,
+  read: (name: string) => Promise<string>,
+): Promise<Package> {
+  const given = yamlOf(source, written)
+  const file = fileNamedBy(Object(given).versions, 'versions')
+  const whole =
+    file === undefined ? given : { ...Object(given), versions: yamlOf(file, await read(file)) }
+  return await withFiles(checkPackage(source, whole), read)
+}
+
+/** The file with the versions of a package, if it has one. Job files have none. */
+export function versionsFileOf(path: string, written: string): string | undefined {
+  if (!/^versions:/m.test(written)) return undefined
+  const name = fileNamedBy(Object(yamlOf(path, written)).versions, 'versions')
+  return name && join(dirname(path), name)
+}
+
+function fileNamedBy(value: unknown, subject: string): string | undefined {
+  const { file } = Object(value) as { file?: unknown }
+  if (file === undefined || (typeof file === 'string' && /^\w[\w.-]*$/.test(file))) return file
+  throw new PackageFailure(`${subject} has to name a file beside the package`)
 }
 
 async function readText(file: string): Promise<string> {
@@ -112,10 +137,8 @@ async function readText(file: string): Promise<string> {
 /** A value that is `{ file: NAME }` becomes the text of the file of that name beside the package. */
 async function withFiles(found: Package, read: (name: string) => Promise<string>) {
   const values = Object.entries(found.values).map(async ([name, value]) => {
-    const { file } = Object(value) as { file?: unknown }
+    const file = fileNamedBy(value, `the value ${name}`)
     if (file === undefined) return [name, value] as const
-    if (typeof file !== 'string' || !/^\w[\w.-]*$/.test(file))
-      throw new PackageFailure(`the value ${name} has to name a file beside the package`)
     return [name, { text: await read(file) }] as const
   })
   return { ...found, values: Object.fromEntries(await Promise.all(values)) }

@@ -4,6 +4,7 @@
  * ```
  * { sum: [heap, 512] }      { least: [3, brokers] }      { most: [1, heap] }      { product: [cores, 1000] }
  * { whether: replicas }     false if it is 0, false or an empty text, otherwise true
+ * { not: replicas }         the opposite
  * { id: name }              22 signs that are always the same for the same text, as clusters are named with
  * { text: some text }       the text as it is. Of { file: NAME }, a file beside the package, nothing else is left
  * ```
@@ -68,6 +69,7 @@ function evaluate(expression: unknown, values: Values, of: string): OptionValue 
   const [operation = '', of_ = []] = Object.entries(expression ?? {})[0] ?? []
   if (operation === 'text' && typeof of_ !== 'object') return String(of_)
   if (operation === 'whether') return Boolean(evaluate(of_, values, of))
+  if (operation === 'not') return !evaluate(of_, values, of)
   if (operation === 'id') return idOf(String(evaluate(of_, values, of)))
   const compute = Object.hasOwn(operations, operation) ? operations[operation] : undefined
   if (compute === undefined || !Array.isArray(of_))

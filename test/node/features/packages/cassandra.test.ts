@@ -14,15 +14,21 @@ const [own, first, last] = ['10.0.0.2:7000', '10.0.0.1:7000', '10.0.0.3:7000']
 function start(
   peers: readonly string[],
   hasJoined: boolean,
-  { isLeaving = false, lost = 'lost' } = {},
-): { seeds?: string; told: string } {
+  { isLeaving = false, lost = 'lost', files = {} } = {},
+): { seeds?: string; told: string; rack: string } {
   const directory = mkdtempSync(join(tmpdir(), 'starling-cassandra-'))
+  const volume = join(directory, 'volume')
   try {
+    mkdirSync(volume)
     cpSync('node/features/packages/catalog/cassandra/start.sh', join(directory, 'start.sh'))
     writeFileSync(join(directory, 'peers'), `storage=${peers.join(',')}\ncql=none\n`)
-    writeFileSync(join(directory, 'cassandra.yaml'), 'seeds: SEEDS\n')
-    if (hasJoined) writeFileSync(join(directory, 'joined'), '')
-    if (isLeaving) writeFileSync(join(directory, 'leaving'), '')
+    const all = { 'settings/cassandra.yaml': 'seeds: SEEDS\n', 'conf/logback.xml': '', ...files }
+    for (const [path, text] of Object.entries(all)) {
+      mkdirSync(join(directory, path, '..'), { recursive: true })
+      writeFileSync(join(directory, path), text)
+    }
+    if (hasJoined) writeFileSync(join(volume, 'joined'), '')
+    if (isLeaving) writeFileSync(join(volume, 'leaving'), '')
     const programs = {
       'lib/jvm/bin/java': 'echo "$@"',
       'bin/python3': `[ "$1" = -c ] || echo ${lost}`,
@@ -31,13 +37,14 @@ function start(
       mkdirSync(join(directory, path, '..'), { recursive: true })
       writeFileSync(join(directory, path), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
     }
-    const env = { PATH: process.env.PATH, VOLUME_DATA: directory, HOST: '10.0.0.2' }
+    const env = { PATH: process.env.PATH, VOLUME_DATA: volume, HOST: '10.0.0.2' }
     const ports = { PORT_STORAGE: '7000', PORT_CQL: '9042' }
     const options = { cwd: directory, env: { ...env, ...ports }, encoding: 'utf8' } as const
     const { stdout: told, stderr, status } = spawnSync('sh', ['start.sh'], options)
-    assert.is(status, 0, stderr)
+    if (status !== 0) throw new Error(stderr)
     const [, seeds] = /seeds: (.*)/.exec(readFileSync(join(directory, 'node.yaml'), 'utf8')) ?? []
-    return { ...(seeds !== undefined && { seeds }), told }
+    const rack = readFileSync(join(directory, 'conf/cassandra-rackdc.properties'), 'utf8')
+    return { ...(seeds !== undefined && { seeds }), told, rack }
   } finally {
     rmSync(directory, { recursive: true })
   }
@@ -63,6 +70,16 @@ cassandra('one that was to leave joins anew, unless the others still know it', (
   const seedsIf = (lost: string) => start([first, own], true, { isLeaving: true, lost }).seeds
   assert.is(seedsIf(''), first)
   assert.is(seedsIf(own), `${own},${first}`)
+})
+
+cassandra('a node with data keeps its rack and its authentication', () => {
+  const data = { 'volume/data/table': '' }
+  const rackWith = (files) => start([own], true, { files: { rack: 'b', ...files } }).rack
+  assert.match(rackWith({}), 'rack=b\n')
+  assert.match(rackWith(data), 'rack=rack1\n')
+  assert.match(rackWith({ ...data, 'volume/rack': 'a' }), 'rack=a\n')
+  assert.throws(() => rackWith({ ...data, 'volume/auth': '' }), /auth=true/)
+  assert.throws(() => rackWith({ ...data, internal: 'secret' }), /auth=false/)
 })
 
 cassandra.run()

@@ -64,4 +64,10 @@ hdfs('when an instance has moved, its name leads to the new place', () => {
   assert.match(readFileSync(join(directory, 'hosts'), 'utf8'), /^10.0.0.9 slot-2$/m)
 })
 
+hdfs('an instance with its own address finds itself there', () => {
+  writePeers(['10.0.0.1', '10.0.0.7', '10.0.0.3'])
+  assert.match(run('. ./hadoop.sh; cat hosts'), '10.0.0.2 slot-1')
+  assert.match(run('unset PORT_JOURNAL; . ./hadoop.sh; cat hosts'), '10.0.0.7 slot-1')
+})
+
 hdfs.run()

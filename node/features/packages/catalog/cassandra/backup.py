@@ -97,9 +97,13 @@ def upload(name):
     print(f"it is in HDFS as {directory}/{name}.tar")
 
 
+def scratch_root():
+    """Isolated tasks see only the volume that they share, and not each other's directories."""
+    return "." if os.path.exists("../../node/work/start.sh") else os.environ["VOLUME_DATA"]
+
+
 def load(directory):
-    java = ["lib/jvm/bin/java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "jars/*"]
-    if subprocess.run([*java, "Load.java", directory.resolve()], stdin=subprocess.DEVNULL).returncode:
+    if subprocess.run(["sh", "storage.sh", "load", directory.resolve()], stdin=subprocess.DEVNULL).returncode:
         sys.exit("a table could not be loaded: restore it again when all nodes are up")
 
 
@@ -114,7 +118,7 @@ def restore(backup, *wanted):
         names = {keyspace, f"{keyspace}.{table}"}
         if ".." in (keyspace, table) or (wanted and names.isdisjoint(wanted)):
             continue
-        with tempfile.TemporaryDirectory(dir=".") as scratch:
+        with tempfile.TemporaryDirectory(dir=scratch_root()) as scratch:
             directory = Path(scratch, keyspace, table)
             directory.mkdir(parents=True)
             for entry, content in group:

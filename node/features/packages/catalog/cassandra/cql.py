@@ -5,8 +5,7 @@ import os
 import re
 from contextlib import contextmanager
 
-from cassandra.cluster import Cluster
-from cassandra.policies import WhiteListRoundRobinPolicy
+from login import cluster_at
 
 SYSTEM = {"system", "system_auth", "system_distributed", "system_schema", "system_traces"}
 
@@ -15,7 +14,7 @@ SYSTEM = {"system", "system_auth", "system_distributed", "system_schema", "syste
 def connect():
     host, port = os.environ["HOST"], int(os.environ["PORT_CQL"])
     patience = {"connect_timeout": 60, "control_connection_timeout": 60, "max_schema_agreement_wait": 60}
-    with Cluster([host], port=port, load_balancing_policy=WhiteListRoundRobinPolicy([host]), **patience) as cluster:
+    with cluster_at(host, port, **patience) as cluster:
         session = cluster.connect()
         session.default_timeout = 120
         yield session

@@ -8,8 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from cassandra.cluster import Cluster
-from cassandra.policies import WhiteListRoundRobinPolicy
+from login import cluster_at
 
 DONE, WAITING, REFUSED = 0, 1, 3
 # Cassandra sets their replication itself, whatever the size of the cluster.
@@ -50,9 +49,7 @@ def await_decommission():
 
 
 def require_enough_nodes(count):
-    host = os.environ["HOST"]
-    only = WhiteListRoundRobinPolicy([host])
-    with Cluster([host], port=int(os.environ["PORT_CQL"]), connect_timeout=10, load_balancing_policy=only) as cluster:
+    with cluster_at(os.environ["HOST"], os.environ["PORT_CQL"]) as cluster:
         keyspaces = list(cluster.connect().execute("SELECT keyspace_name, replication FROM system_schema.keyspaces"))
     for name, replication in keyspaces:
         replicas = sum(int(value) for value in replication.values() if value.isdigit())

@@ -9,8 +9,9 @@ import sys
 import time
 
 from cassandra import DriverException
-from cassandra.cluster import Cluster, NoHostAvailable
-from cassandra.policies import WhiteListRoundRobinPolicy
+from cassandra.cluster import NoHostAvailable
+
+from login import cluster_at
 
 
 def places(port):
@@ -21,9 +22,7 @@ def places(port):
 
 
 def known_to(place):
-    host, port = place.rsplit(":", 1)
-    only = WhiteListRoundRobinPolicy([host])
-    with Cluster([host], port=int(port), connect_timeout=10, load_balancing_policy=only) as cluster:
+    with cluster_at(*place.rsplit(":", 1)) as cluster:
         rows = cluster.connect().execute("SELECT peer, peer_port FROM system.peers_v2")
         return {f"{row.peer}:{row.peer_port}" for row in rows}
 

@@ -23,8 +23,7 @@ def make(name, nodes):
         schemas = {each: cql.schema_of(session, each) for each in names if each not in cql.SYSTEM}
     if not schemas:
         return
-    snapshot = ["snapshot", "--tag", name, "--ttl", f"{os.environ['DAYS']}d", "--", *schemas]
-    subprocess.run(["sh", "commands/nodetool", *snapshot], check=True)
+    subprocess.run(["sh", "storage.sh", "snapshot", name, f"{os.environ['DAYS']}d", *schemas], check=True)
     # A snapshot does not know how its keyspace was made. This file goes with it when it expires.
     for keyspace, schema in schemas.items():
         for directory in data.glob(f"{keyspace}/*/snapshots/{name}"):

@@ -169,3 +169,4 @@ jobs:
 ready: |
   Flink is ready. `starling package run {package.name} sql` begins to talk with it, and
   `starling package run {package.name} submit @program.jar` runs a program of yours.
+  It has no authentication. Anyone who reaches it can run programs on its nodes.

@@ -13,5 +13,6 @@ others=$((room - DISK * 1024))
   property dfs.datanode.address "$HOST:$PORT_DATA"
   property dfs.datanode.http.address "$HOST:$PORT_WEB"
   property dfs.datanode.ipc.address "$HOST:$PORT_IPC"
+  [ ! -e rack ] || property starling.rack "$HOST/$(tr /, __ < rack)"
 } | configure
 serve -Xmx384m org.apache.hadoop.hdfs.server.datanode.DataNode

@@ -14,6 +14,8 @@ writeHosts() {
   {
     slot=0
     for place in $(places name); do
+      # Under a network policy, an instance listens on another address than the one at which others reach it.
+      if [ "${PORT_JOURNAL:-}" ] && [ "$slot" = "$STARLING_SLOT" ]; then place=$HOST:; fi
       echo "${place%:*} slot-$slot"
       slot=$((slot + 1))
     done
@@ -35,6 +37,10 @@ clientSettings() {
   property dfs.client.use.datanode.hostname true
   # A small cluster has no data node to spare for one that dies during a write.
   property dfs.client.block.write.replace-datanode-on-failure.best-effort true
+  # dfs.client.socket-timeout stays at a minute. With less, DataNodes would end the idle streams of default clients.
+  property ipc.client.connect.timeout 3000
+  property dfs.client.failover.sleep.max.millis 2000
+  property dfs.client.failover.max.attempts 90
   slot=0
   for place; do
     property "dfs.namenode.rpc-address.$HDFS.$slot" "$place"
@@ -47,6 +53,7 @@ configure() {
   {
     echo '<configuration>'
     clientSettings "slot-0:$(port name 0)" "slot-1:$(port name 1)" "slot-2:$(port name 2)"
+    property dfs.heartbeat.interval 1
     cat
     echo '</configuration>'
   } > conf/hdfs-site.xml.$$

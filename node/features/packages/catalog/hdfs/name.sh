@@ -4,6 +4,7 @@ set -eu
 . ./names.sh
 node=org.apache.hadoop.hdfs.server.namenode.NameNode
 patient="-D ipc.client.connect.max.retries=120"
+lib/jvm/bin/javac -J$small -J-Xmx128m -proc:none -cp "$(echo jars/hadoop-client-api-*)" -d conf *.java
 
 if ! ls "$VOLUME_DATA"/names/current/fsimage_*[0-9] > /dev/null 2>&1; then
   rm -rf "$VOLUME_DATA/names"

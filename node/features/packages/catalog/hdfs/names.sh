@@ -19,6 +19,13 @@ done
   property dfs.namenode.datanode.registration.ip-hostname-check false
   property dfs.namenode.avoid.read.stale.datanode true
   property dfs.namenode.avoid.write.stale.datanode true
+  # A DataNode is dead after 10 heartbeats and 2 rechecks, which is 12 s. Until then a small cluster still writes to it.
+  property dfs.namenode.stale.datanode.interval 5000
+  property dfs.namenode.heartbeat.recheck-interval 1000
+  if [ -e data-nodes ]; then
+    property net.topology.node.switch.mapping.impl Racks
+    property dfs.namenode.reject-unresolved-dn-topology-mapping true
+  fi
 
   property dfs.namenode.shared.edits.dir "qjournal://$journals/$HDFS"
   property dfs.journalnode.edits.dir "$VOLUME_DATA/journal"
@@ -29,6 +36,8 @@ done
 
   property dfs.ha.automatic-failover.enabled true
   property ha.zookeeper.quorum "$zookeepers"
+  property ha.zookeeper.session-timeout.ms 6000
+  property ha.failover-controller.graceful-fence.connection.retries 0
   # The journal takes nothing from a name node that is no longer active, so nobody has to stop it.
   property dfs.ha.fencing.methods 'shell(true)'
 } | configure

@@ -1,5 +1,5 @@
 package: hdfs
-version: 3.5.0-3
+version: 3.5.0-4
 description: Apache HDFS, with a DataNode on each node, and one active and two standby NameNodes
 licence: Apache-2.0
 options:
@@ -19,6 +19,14 @@ options:
     pattern: (/[^/]+){2,}|
     description: a directory such as /mnt/hdfs, in which all machines can read the files
   java: { type: text, default: "", description: further options for each Java process }
+  version: { type: text, default: "3.5.0", description: the version of the program }
+  rackLabel:
+    type: text
+    default: ""
+    pattern: "[A-Za-z0-9._/-]*"
+    description: a node label such as zone, across whose values the replicas are spread
+    fixed: uninstall it and install it with the new value, which keeps its data
+versions: { file: versions.yaml }
 values:
   memory: { sum: [heap, 512] }
   hadoop: { file: hadoop.sh }
@@ -30,12 +38,18 @@ values:
   dataNode: { file: data.sh }
   dfs: { file: dfs.sh }
   mounting: { file: mount.sh }
+  status: { file: status.sh }
+  statusClass: { file: Status.java }
+  racksClass: { file: Racks.java }
 jobs:
   # What three machines agree on: the names of all files, the journal of their changes, and who is active.
   - id: "{package.name}"
     fixedCount: it always has three name nodes; each machine that joins brings a data node
     count: 3
-    constraints: [{ attribute: node.name, operator: unique }]
+    constraints:
+      - { attribute: node.name, operator: unique }
+      - { if: rackLabel, attribute: "label.{package.rackLabel}", operator: like, value: "?*" }
+    spread: [{ if: rackLabel, attribute: "label.{package.rackLabel}" }]
     volumes: [{ name: data, size: "{package.index}" }]
     # One that has started needs a moment to read the journal before the next one may stop. With many files, or on a busy
     # machine, its start takes many minutes.
@@ -45,20 +59,8 @@ jobs:
       - { name: "{package.base}", port: web, listen: 9870 }
     tasks:
       - name: name
-        # All of Hadoop is in three jars, with its libraries under names of their own. The first file has its web pages.
         artifacts: &hadoop
-          - source: "maven:org.apache.hadoop:hadoop-hdfs:jar:tests:3.5.0"
-            sha256: afcb2a1a357b531bde29197adfc9cac4ed8e1e46ee3cdb1385d0ecdd16a520b2
-            destination: web/
-          - source: "maven:org.apache.hadoop:hadoop-client-api:3.5.0"
-            sha256: cc59446ec9ebaceae56fdb8d8c21477766dc5d426325642151c796bec5c4e6b7
-            destination: jars/
-          - source: "maven:org.apache.hadoop:hadoop-client-runtime:3.5.0"
-            sha256: b7db3e60c5df1cd37c2995b3e0142e57487260706834e5325bbe0a5e683eedf1
-            destination: jars/
-          - source: "maven:org.apache.hadoop:hadoop-client-minicluster:3.5.0"
-            sha256: 06772d24529e59939915979b3edba204d367750ef7dc5120411f35221dd4818c
-            destination: jars/
+          - "{package.artifacts}"
           - source: "maven:ch.qos.reload4j:reload4j:1.2.26"
             sha256: a7e86ae144541d04d24d1b7123d7425415477d50f387bb868e5c955aeaedd96f
             destination: jars/
@@ -114,6 +116,13 @@ jobs:
               log4j.appender.out.layout=org.apache.log4j.PatternLayout
               log4j.appender.out.layout.ConversionPattern=%p %m (%c{1})%n
           - { path: start.sh, text: "{package.nameNode}" }
+          - { path: status.sh, text: "{package.status}" }
+          - { path: Status.java, text: "{package.statusClass}" }
+          - { if: rackLabel, path: Racks.java, text: "{package.racksClass}" }
+          - if: rackLabel
+            path: data-nodes
+            text: "{starling.endpoints.{package.base}-data}"
+            onChange: nothing
           - { path: commands/dfs, text: "{package.dfs}" }
           - path: commands/dfsadmin
             text: . ./names.sh; run org.apache.hadoop.hdfs.tools.DFSAdmin "$@"
@@ -138,6 +147,14 @@ jobs:
         checks:
           - { type: tcp, port: name, interval: 2s, grace: 10m }
           - { type: http, port: web, path: /isActive, for: service, interval: 1s, failures: 1 }
+          - type: command
+            command: [sh, status.sh, health]
+            for: alert
+            delay: 1m
+            interval: 1m
+            timeout: 1m
+            failures: 2
+        handoff: [sh, status.sh]
       - name: failover
         artifacts: *hadoop
         files:
@@ -196,6 +213,8 @@ jobs:
         resources: { cpu: 100, memory: 256 }
   - id: "{package.name}-data"
     type: system
+    constraints: [{ if: rackLabel, attribute: "label.{package.rackLabel}", operator: like, value: "?*" }]
+    services: [{ if: rackLabel, name: "{package.base}-data", port: web }]
     update: { healthyDeadline: 1h, progressDeadline: 1h }
     volumes: [{ name: data, size: "{package.disk}" }]
     tasks:
@@ -206,12 +225,21 @@ jobs:
           - *core
           - *log
           - { path: peers, text: "name={starling.endpoints.{package.base}}", onChange: nothing }
+          - { if: rackLabel, path: rack, text: "{starling.label.{package.rackLabel}}", onChange: nothing }
           - { path: start.sh, text: "{package.dataNode}" }
         process: { command: [sh, start.sh] }
         env: { HDFS: "{package.base}", DISK: "{package.disk}", JAVA_TOOL_OPTIONS: "{package.java}" }
         ports: [{ name: data }, { name: web }, { name: ipc }]
         resources: { cpu: 500, memory: 640 }
-        checks: [{ type: tcp, port: data, interval: 2s, grace: 10m }]
+        checks:
+          - { type: tcp, port: data, interval: 2s, grace: 10m }
+          # It has registered with a NameNode.
+          - type: http
+            port: web
+            path: /jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo
+            body: RUNNING
+            for: readiness
+            timeout: 10s
   - if: mount
     id: "{package.name}-mount"
     type: system
@@ -241,3 +269,4 @@ jobs:
 ready: |
   HDFS is ready. `starling package run {package.name} dfs -ls /` lists its files. Tasks reach it at
   hdfs://{package.base}:8020, and WebHDFS at http://{package.base}:9870/webhdfs/v1/.
+  It has no authentication. Anyone who reaches it can read and change all data.

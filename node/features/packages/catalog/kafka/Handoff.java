@@ -1,12 +1,12 @@
+import java.io.FileInputStream;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 
 /**
  * The handoff of a broker: `Handoff SERVERS BROKER restart | remove COUNT | cancel`. Each run reads the state from Kafka,
- * takes the next step, and prints what it waits for.
+ * takes the next step, and prints what it waits for. `health` is the broker's alert check.
  */
 public class Handoff {
   static final int DONE = 0, WAITING = 1, REFUSED = 3, UNREGISTERED = 4;
@@ -22,17 +22,20 @@ public class Handoff {
   final int self;
   final Map<TopicPartition, TopicPartitionInfo> partitions = new HashMap<>();
   final Map<TopicPartition, PartitionReassignment> moves;
-  final Set<Integer> live;
+  /** The racks of the live brokers. */
+  final Map<Integer, String> live = new HashMap<>();
 
   public static void main(String[] args) throws Exception {
-    Map<String, Object> config =
-        Map.of("bootstrap.servers", args[0], "request.timeout.ms", 10_000, "default.api.timeout.ms", 30_000);
+    var config = new Properties();
+    config.load(new FileInputStream("client.properties"));
+    config.putAll(Map.of("bootstrap.servers", args[0], "request.timeout.ms", 10_000, "default.api.timeout.ms", 30_000));
     Result result;
     try (Admin admin = Admin.create(config)) {
       Handoff handoff = new Handoff(admin, Integer.parseInt(args[1]));
       result = switch (args[2]) {
         case "remove" -> handoff.remove(Integer.parseInt(args[3]));
         case "cancel" -> handoff.cancel();
+        case "health" -> handoff.health();
         default -> handoff.restart();
       };
     } catch (ExecutionException error) {
@@ -45,11 +48,26 @@ public class Handoff {
   Handoff(Admin admin, int self) throws Exception {
     this.admin = admin;
     this.self = self;
-    live = admin.describeCluster().nodes().get().stream().map(Node::id).collect(Collectors.toSet());
+    for (var node : admin.describeCluster().nodes().get()) live.put(node.id(), node.rack());
     moves = admin.listPartitionReassignments().reassignments().get();
     var topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
     for (var topic : admin.describeTopics(topics).allTopicNames().get().values())
       for (var each : topic.partitions()) partitions.put(new TopicPartition(topic.name(), each.partition()), each);
+  }
+
+  /** A partition that is being moved has new replicas that are not in sync yet. */
+  Result health() throws Exception {
+    var problems = new ArrayList<String>();
+    long offline = partitions.values().stream().filter(each -> each.leader() == null).count();
+    long behind = partitions.keySet().stream()
+        .filter(each -> !moves.containsKey(each) && partitions.get(each).isr().size() < replicasOf(each).size())
+        .count();
+    var down = registered().stream().filter(id -> !live.containsKey(id)).sorted().toList();
+    if (offline > 0) problems.add("offline partitions: " + offline);
+    if (behind > 0) problems.add("under-replicated partitions: " + behind);
+    if (!down.isEmpty()) problems.add("brokers down: " + down);
+    voterBehind().ifPresent(result -> problems.add(result.message));
+    return new Result(problems.isEmpty() ? DONE : WAITING, String.join(", ", problems));
   }
 
   /** Only the other replicas count, so a broker that is behind can be restarted. */
@@ -67,7 +85,7 @@ public class Handoff {
       if (replicas > count) return new Result(REFUSED, "topic " + partition.topic() + " has " + replicas + " replicas");
     }
     for (int broker = 0; broker < count; broker++)
-      if (!live.contains(broker)) return new Result(WAITING, "broker " + broker + " is down");
+      if (!live.containsKey(broker)) return new Result(WAITING, "broker " + broker + " is down");
     if (!own().isEmpty()) return move(count);
     var behind = voterBehind();
     if (behind.isPresent()) return behind.get();
@@ -84,7 +102,7 @@ public class Handoff {
     return isRegistered() ? new Result(DONE, "the broker stays") : new Result(UNREGISTERED, "restarting the broker");
   }
 
-  /** Gives each replica to the remaining broker that has the fewest. */
+  /** Gives each replica to a broker in another rack if there is one, and there to the one that has the fewest. */
   Result move(int count) throws Exception {
     Map<Integer, Integer> load = new HashMap<>();
     for (int broker = 0; broker < count; broker++) load.put(broker, 0);
@@ -93,7 +111,9 @@ public class Handoff {
     Map<TopicPartition, Optional<NewPartitionReassignment>> plan = new HashMap<>();
     for (var partition : own().stream().limit(MOVES_MAX).toList()) {
       var replicas = new ArrayList<>(replicasOf(partition));
-      int target = load.keySet().stream().filter(id -> !replicas.contains(id)).min(Comparator.comparing(load::get)).get();
+      var racks = replicas.stream().filter(id -> id != self).map(live::get).toList();
+      Comparator<Integer> byRack = Comparator.comparing(id -> Collections.frequency(racks, live.get(id)));
+      int target = load.keySet().stream().filter(id -> !replicas.contains(id)).min(byRack.thenComparing(load::get)).get();
       load.merge(target, 1, Integer::sum);
       replicas.set(replicas.indexOf(self), target);
       plan.put(partition, Optional.of(new NewPartitionReassignment(replicas)));
@@ -118,7 +138,11 @@ public class Handoff {
   }
 
   boolean isRegistered() throws Exception {
-    return ids(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true)).nodes().get()).contains(self);
+    return registered().contains(self);
+  }
+
+  List<Integer> registered() throws Exception {
+    return ids(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true)).nodes().get());
   }
 
   QuorumInfo quorum() throws Exception {

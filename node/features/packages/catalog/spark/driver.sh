@@ -17,7 +17,9 @@ hdfsSettings() {
 }
 
 mkdir -p "$VOLUME_DATA/events"
+(umask 077 && touch conf/spark-defaults.conf.$$)
 {
+  [ ! -e conf/auth.conf ] || cat conf/auth.conf
   echo "spark.master spark://$HOST:$PORT_MASTER"
   echo "spark.driver.host $HOST"
   echo "spark.driver.memory ${DRIVER}m"

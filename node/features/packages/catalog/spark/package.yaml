@@ -1,5 +1,5 @@
 package: spark
-version: 4.3.0-3
+version: 4.3.0-4
 description: Apache Spark, with a master, workers and a history server
 licence: Apache-2.0
 options:
@@ -21,6 +21,9 @@ options:
       description: "the name of an installed hdfs, for paths such as hdfs://NAME/",
     }
   java: { type: text, default: "", description: further options for each Java process }
+  version: { type: text, default: "4.3.0", description: the version of the program }
+  auth: { type: boolean, default: false, description: requires a shared secret from workers and applications }
+versions: { file: versions.yaml }
 values:
   # A worker itself takes 250 MiB, and an executor and its Python more than the heap.
   workerMemory: { sum: [memory, 768] }
@@ -28,6 +31,8 @@ values:
   settings: { file: spark.sh }
   driverSettings: { file: driver.sh }
   worker: { file: worker.sh }
+  open: { not: auth }
+secrets: [{ if: auth, then: "{package.name}-secret" }]
 jobs:
   - id: "{package.name}"
     fixedCount: "it has one master; scale {package.name}-workers"
@@ -41,8 +46,7 @@ jobs:
     tasks:
       - name: master
         artifacts: &spark
-          - source: "pypi:pyspark==4.3.0"
-            sha256: e8c517948eff7088a7aa07449aa8eafa4a15a8d50319de2525a6fd26622476c6
+          - "{package.artifacts}"
           - source: "conda:conda-forge/linux-64/openjdk-21.0.10-ha668962_0.conda"
             sha256: 87126a0022812fb81df02f6807a6c844bf43bffbf51a1320fbc41647cae0fcb2
           - source: "conda:conda-forge/linux-64/libzlib-1.3.2-h25fd6f3_3.conda"
@@ -85,6 +89,15 @@ jobs:
             sha256: b20d57020eaec2ed004f48d886fd6b5d3f413c019e9ac74c45efca7748a86f9f
         files:
           - &settings { path: spark.sh, text: "{package.settings}" }
+          - &auth
+            if: auth
+            path: conf/auth.conf
+            onChange: nothing
+            text: |
+              spark.authenticate true
+              spark.authenticate.secret {starling.secret.{package.name}-secret}
+              spark.ui.killEnabled false
+              spark.master.ui.decommission.allow.mode DENY
           - &log
             path: conf/log4j2.properties
             text: |
@@ -117,6 +130,7 @@ jobs:
         artifacts: *spark
         files:
           - *settings
+          - *auth
           - *log
           - { path: driver.sh, text: "{package.driverSettings}" }
           - { if: hdfs, path: hdfs, text: "{starling.endpoints.{package.hdfs}}", onChange: nothing }
@@ -159,6 +173,7 @@ jobs:
         artifacts: *spark
         files:
           - *settings
+          - *auth
           - *log
           - { path: master, text: "{starling.endpoints.{package.base}}", onChange: nothing }
           - { path: start.sh, text: "{package.worker}" }
@@ -172,5 +187,10 @@ jobs:
         ports: [{ name: worker }, { name: web }]
         resources: { cpu: 500, memory: "{package.workerMemory}" }
         checks: [{ type: tcp, port: worker, interval: 2s, grace: 5m }]
-ready: |
-  Spark is ready. `starling package run {package.name} submit @program.py` runs a program of yours.
+ready:
+  - |-
+    Spark is ready. `starling package run {package.name} submit @program.py` runs a program of yours.
+  - if: open
+    then: It has no authentication. Anyone who reaches it can run programs on its nodes.
+  - if: auth
+    then: Other drivers need spark.authenticate, with the secret {package.name}-secret as spark.authenticate.secret. The web UIs stay readable.

@@ -625,3 +625,4 @@ jobs:
 ready: |
   YARN is ready. `starling package run {package.name} wordcount /in.txt /counts` counts the words of a file in HDFS, and
   `starling package run {package.name} submit @program.jar` runs a program of yours.
+  It has no authentication. Anyone who reaches it can run programs on its nodes.

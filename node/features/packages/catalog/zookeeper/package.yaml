@@ -130,3 +130,4 @@ jobs:
 ready: |
   ZooKeeper is ready. `starling package run {package.name} cli ls /` lists what it has. Tasks reach it at
   {package.base}:2181.
+  It has no authentication. Anyone who reaches it can read and change all data.

@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-11
+version: 18.6-12
 description: PostgreSQL, with optional replicas and automatic failover
 licence: PostgreSQL
 options:
@@ -23,6 +23,8 @@ options:
       pattern: "|(?!(postgres|patroni|public|none|template[01])$|pg_)[a-z][a-z0-9_]{0,62}",
       description: "creates this database and its owner of the same name, who is no superuser",
     }
+  version: { type: text, default: "18.6", description: the version of the program }
+versions: { file: versions.yaml }
 values:
   # 1, or 3 that vote.
   instances: { sum: [1, { least: [2, { sum: [replicas, replicas] }] }] }
@@ -151,14 +153,7 @@ jobs:
               source: "conda:conda-forge/linux-64/openldap-2.6.13-hbde042b_0.conda",
               sha256: 21c4f6c7f41dc9bec2ea2f9c80440d9a4d45a6f2ac13243e658f10dcf1044146,
             }
-          - {
-              source: "conda:conda-forge/linux-64/libpq-18.6-h3883810_3.conda",
-              sha256: 60fa3b973f6f68a367171336382d801404ee7b38c987c3b6a55c207086f736de,
-            }
-          - {
-              source: "conda:conda-forge/linux-64/postgresql-18.6-hcb5e64f_3.conda",
-              sha256: e764d45ed304b00810b66aed3dda1cabfe81e724455ad91217fcb83fc3f9f5c5,
-            }
+          - "{package.artifacts}"
           - {
               if: replicas,
               source: "conda:conda-forge/linux-64/yaml-0.2.5-hebe6cf0_3.conda",

@@ -1,0 +1,74 @@
+/** A package can have several versions of its program. The option `version` chooses one. */
+
+import { isPlainObject } from '../../../protocol/base/schema.ts'
+import {
+  installationOf,
+  type Labels,
+  optionsIn,
+  type PresentJob,
+  previousVersionLabel,
+  splitVersion,
+} from './labels.ts'
+import { type Package, PackageFailure, type ProgramVersion } from './package.ts'
+
+const artifactsItem = '{package.artifacts}'
+
+/** Returns undefined for a package without `versions`. */
+export function versionOf(found: Package, wanted: unknown): ProgramVersion | undefined {
+  if (found.versions === undefined) return undefined
+  const chosen = found.versions.find(({ version }) => version === wanted)
+  if (chosen !== undefined) return chosen
+  throw new PackageFailure(
+    `${found.package} has no version ${wanted}: set the option version to ${namesOf(found.versions)}`,
+  )
+}
+
+/**
+ * Throws unless every version that may still run can change to the wanted one. Returns the labels that tell the next
+ * upgrade where this one came from.
+ */
+export function planVersionStep(
+  found: Package,
+  installed: readonly PresentJob[],
+  wanted: string,
+): Labels {
+  const unfinished = installed.filter(
+    ({ deployment }) => deployment && deployment.state !== 'successful',
+  )
+  const previous = unfinished.flatMap(({ spec }) => spec.labels[previousVersionLabel] ?? [])
+  const others = [...installed.map(programVersionOf), ...previous].filter((each) => each !== wanted)
+  const hasFailed = unfinished.some(({ deployment }) =>
+    ['failed', 'reverted'].includes(deployment!.state),
+  )
+  const isRollback = hasFailed && previous.includes(wanted)
+  if (!isRollback) for (const version of others) requireSafeStep(found, version, wanted)
+  return others.length === 0 ? {} : { [previousVersionLabel]: others.at(-1)! }
+}
+
+export function programVersionOf({ id, spec }: PresentJob): string {
+  return (
+    optionsIn(spec.labels).version ?? splitVersion(installationOf(id, spec.labels)!.version).program
+  )
+}
+
+function requireSafeStep(found: Package, installed: string, wanted: string): void {
+  if (versionOf(found, wanted)!.from.includes(installed)) return
+  const next = found.versions!.filter(({ from }) => from.includes(installed))
+  const advice = next.length === 0 ? '' : `; ${installed} can change to ${namesOf(next)}`
+  throw new PackageFailure(
+    `${found.package} cannot safely change from version ${installed} to ${wanted}${advice}`,
+  )
+}
+
+/** Replaces `{package.artifacts}` with the artifacts of the version. Nested lists are joined too. */
+export function withArtifacts(part: unknown, version: ProgramVersion): unknown {
+  if (part === artifactsItem) return version.artifacts
+  if (Array.isArray(part)) return part.flatMap((item) => withArtifacts(item, version))
+  if (!isPlainObject(part)) return part
+  const fields = Object.entries(part).map(([name, value]) => [name, withArtifacts(value, version)])
+  return Object.fromEntries(fields)
+}
+
+function namesOf(versions: readonly ProgramVersion[]): string {
+  return versions.map(({ version }) => version).join(' or ')
+}
