@@ -8,8 +8,11 @@ import { tryCharts } from './trials/charts.ts'
 import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
+import { tryIsolatedHadoop } from './trials/data/isolated-hadoop.ts'
 import { tryScaling } from './trials/data/scaling.ts'
+import { trySparkUpgrade } from './trials/data/spark-upgrade.ts'
 import { tryData } from './trials/data/trial.ts'
+import { tryDataUpgrade } from './trials/data/upgrade.ts'
 import { tryDcos } from './trials/dcos/trial.ts'
 import { tryDisasters } from './trials/disasters/trial.ts'
 import { tryDoctor } from './trials/doctor/trial.ts'
@@ -48,6 +51,12 @@ const trials = {
   hdfs: () => tryPackage('hdfs'),
   'kafka-scaling': () => tryScaling('kafka'),
   'cassandra-scaling': () => tryScaling('cassandra'),
+  'kafka-upgrade': () => tryDataUpgrade('kafka'),
+  'cassandra-upgrade': () => tryDataUpgrade('cassandra'),
+  'hdfs-upgrade': () => tryDataUpgrade('hdfs'),
+  'postgres-upgrade': () => tryDataUpgrade('postgres'),
+  'spark-upgrade': trySparkUpgrade,
+  'isolated-hadoop': tryIsolatedHadoop,
   backups: tryBackups,
   production: tryProduction,
   data: tryData,
@@ -97,6 +106,9 @@ postgres: the same with a primary and its replica. At the end all machines stop,
 cassandra, hdfs: the same with these.
 kafka-scaling, cassandra-scaling: the service grows to four instances, shrinks to three and restarts, with the mesh and
   process isolation. It fails if a write fails or is lost. It needs root.
+kafka-upgrade, cassandra-upgrade, hdfs-upgrade, postgres-upgrade, spark-upgrade: the service gets a new version,
+  in three zones and with authentication. Then a machine dies, and is replaced. They need root, and HDFS Java.
+isolated-hadoop: HDFS and YARN run in an isolated folder, and a machine dies during a MapReduce job. It needs root.
 backups: PostgreSQL, alone and with a replica, is backed up to S3 while it takes writes. Its cluster is destroyed, and a
   new one must have the rows. It needs scripts/testbed/install-rclone.sh.
 production: the commands of docs/guides/production.md run on three machines with the mesh and Docker. A bad release must

@@ -10,11 +10,13 @@ import threading
 import time
 
 from cassandra import ConsistencyLevel, DriverException
+from cassandra.auth import PlainTextAuthProvider
 from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster, ExecutionProfile, NoHostAvailable
 from services import endpoints_of
 
 ended = threading.Event()
-profile = ExecutionProfile(consistency_level=ConsistencyLevel.QUORUM, request_timeout=30)
+profile = ExecutionProfile(consistency_level=ConsistencyLevel.QUORUM, request_timeout=int(os.environ.get("TIMEOUT", 30)))
+login = PlainTextAuthProvider("admin", os.environ["PASSWORD"]) if os.environ["PASSWORD"] else None
 copies = "{'class': 'NetworkTopologyStrategy', 'replication_factor': 3}"
 
 
@@ -24,7 +26,11 @@ def connect():
     # They may have different ports, and the driver begins with one. It hears of the others there.
     first = found[0]
     return Cluster(
-        [first["host"]], port=first["port"], execution_profiles={EXEC_PROFILE_DEFAULT: profile}, connect_timeout=30
+        [first["host"]],
+        port=first["port"],
+        execution_profiles={EXEC_PROFILE_DEFAULT: profile},
+        connect_timeout=30,
+        auth_provider=login,
     ).connect()
 
 
@@ -43,7 +49,9 @@ def insist(statement, *values):
         except (DriverException, NoHostAvailable, OSError) as error:
             if time.monotonic() > deadline:
                 raise
-            failed += statement.startswith("INSERT")
+            if statement.startswith("INSERT"):
+                failed += 1
+                print("failed", flush=True)
             print(f"{statement}: {error!r}"[:300], file=sys.stderr, flush=True)
             if isinstance(error, NoHostAvailable) and session:
                 session.cluster.shutdown()

@@ -24,6 +24,8 @@ interface ClientInit {
   readonly apis: readonly string[]
   /** A command to run it with, for example to enter a network namespace. */
   readonly wrap?: readonly string[]
+  /** Runs instead of the Python program. */
+  readonly command?: readonly string[] | undefined
 }
 
 export class Client {
@@ -33,12 +35,15 @@ export class Client {
   #confirmedAt = performance.now()
   #longestMs = 0
   #confirmed = 0
+  /** Writes that have ended with an error so far. */
+  failed = 0
 
-  constructor(directory: string, { name, library, password, apis, wrap = [] }: ClientInit) {
+  constructor(directory: string, init: ClientInit) {
+    const { name, library, password, apis, wrap = [] } = init
     const modules = join(directory, 'modules')
     if (library !== undefined) install(library, modules)
     const program = join(import.meta.dirname, `${name}-client.py`)
-    const [command, ...words] = [...wrap, 'python3', program, ...apis]
+    const [command, ...words] = [...wrap, ...(init.command ?? ['python3', program, ...apis])]
     this.#child = spawn(command!, words, {
       stdio: ['pipe', 'pipe', 'inherit'],
       env: {
@@ -50,6 +55,7 @@ export class Client {
     })
     this.#ended = once(this.#child, 'close')
     createInterface(this.#child.stdout!).on('line', (line) => {
+      if (line === 'failed') return void this.failed++
       this.#longestMs = Math.max(this.#longestMs, performance.now() - this.#confirmedAt)
       this.#confirmedAt = performance.now()
       this.#lastLine = line

@@ -4,6 +4,7 @@ Each number that all copies have confirmed becomes a line of the output. The las
 """
 
 import json
+import os
 import sys
 import threading
 import time
@@ -25,11 +26,17 @@ def servers():
     return [f"{each['host']}:{each['port']}" for each in found]
 
 
+def settings():
+    login = {"security_protocol": "SASL_PLAINTEXT", "sasl_mechanism": "PLAIN", "sasl_plain_username": "kafka"}
+    password = os.environ["PASSWORD"]
+    return {"bootstrap_servers": servers(), **({**login, "sasl_plain_password": password} if password else {})}
+
+
 def follow():
     """Reads as a member of a group while the others write, and then the rest. The group remembers how far it was."""
     while True:
         try:
-            consumer = KafkaConsumer(TOPIC, bootstrap_servers=servers(), group_id="trial", auto_offset_reset="earliest")
+            consumer = KafkaConsumer(TOPIC, **settings(), group_id="trial", auto_offset_reset="earliest")
             while True:
                 found = consumer.poll(timeout_ms=1000)
                 followed.extend(int(message.value) for messages in found.values() for message in messages)
@@ -41,7 +48,7 @@ def follow():
 
 
 def read_all():
-    consumer = KafkaConsumer(bootstrap_servers=servers(), enable_auto_commit=False)
+    consumer = KafkaConsumer(**settings(), enable_auto_commit=False)
     partitions = [TopicPartition(TOPIC, i) for i in consumer.partitions_for_topic(TOPIC)]
     consumer.assign(partitions)
     consumer.seek_to_beginning()
@@ -53,11 +60,11 @@ def read_all():
     return numbers
 
 
-KafkaAdminClient(bootstrap_servers=servers()).create_topics([NewTopic(TOPIC, 3, 3)])
+KafkaAdminClient(**settings()).create_topics([NewTopic(TOPIC, 3, 3)])
 threading.Thread(target=lambda: (sys.stdin.read(), ended.set()), daemon=True).start()
 reader = threading.Thread(target=follow)
 reader.start()
-producer = KafkaProducer(bootstrap_servers=servers(), acks="all")
+producer = KafkaProducer(**settings(), acks="all", request_timeout_ms=1000 * int(os.environ.get("TIMEOUT", 30)))
 confirmed = []
 number = 0
 while not ended.is_set():
@@ -66,6 +73,7 @@ while not ended.is_set():
         confirmed.append(number)
         print(number, flush=True)
     except KafkaError as error:
+        print("failed", flush=True)
         print(f"{number}: {error!r}", file=sys.stderr, flush=True)
     number += 1
     time.sleep(0.01)

@@ -31,6 +31,7 @@ def connect():
                 keepalives_idle=5,
                 keepalives_interval=2,
                 keepalives_count=3,
+                tcp_user_timeout=1000 * int(os.environ.get("TIMEOUT", 0)),
                 autocommit=True,
             )
         except psycopg.Error:
@@ -44,6 +45,7 @@ def execute(statement, number):
         database.execute(statement, [number])
         return True
     except psycopg.Error as error:
+        print("failed", flush=True)
         print(f"{number}: {error!r}", file=sys.stderr, flush=True)
         database.close()
         database = connect()

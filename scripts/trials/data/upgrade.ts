@@ -1,0 +1,123 @@
+/** A data service gets a new version, and then loses the only machine of a zone. A client writes throughout. */
+
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import type { Job } from '../../../node/api/jobs.ts'
+import type { Service } from '../../../node/api/services.ts'
+import { keepDownloads } from '../../cluster/downloads.ts'
+import { outputOf } from '../../testbed/exec.ts'
+import { Client } from '../client.ts'
+import { step } from '../compose/bed.ts'
+import { type Bed, eventually } from './bed.ts'
+import { kill } from './steps.ts'
+import { type UpgradedService, upgradedServices } from './upgraded-services.ts'
+import { addMachineIn, installWith, withZonedBed } from './zoned-bed.ts'
+
+/** Configuration files must quote all of this. */
+const password = 'a "b" \\c %s $d'
+/** A request to a dead machine waits this long, however fast the service recovers. */
+const timeoutSeconds = 5
+
+export async function tryDataUpgrade(name: keyof typeof upgradedServices): Promise<boolean> {
+  const service = upgradedServices[name]
+  const { options, versions, library, interruptions = 0 } = service
+  for (const version of versions) await keepDownloads(name, { ...options, version })
+  return await withZonedBed(async (bed) => {
+    await bed.say(`secret set ${name}-password`, password)
+    if (options.tls) await bed.say(`secret set ${options.tls}`, await certificate(bed))
+    await step(`install ${versions[0]}`, () =>
+      installWith(bed, name, { ...options, version: versions[0] }),
+    )
+    const env = ['PAUSE=0.1', `TIMEOUT=${timeoutSeconds}`, `STARLING_TOKEN=${bed.first.token}`]
+    const client = new Client(bed.cluster.directory, {
+      name,
+      library,
+      password,
+      apis: [bed.first.api],
+      wrap: bed.commandOn(0, ['env', ...env]),
+      command: await service.client?.(bed),
+    })
+    try {
+      await writesAgain(client)
+      if (options.auth)
+        await step('only the right password is accepted', () => checkAccess(bed, name))
+      client.takePause()
+      await step(`upgrade to ${versions[1]}`, () =>
+        installWith(bed, `${name} --upgrade --yes`, { version: versions[1] }),
+      )
+      const { failed } = client
+      report(client)
+      await step('the service reports the new version', () => service.checkUpgraded(bed))
+      await loseMachine(bed, name, service, client)
+      const account = await client.finish()
+      process.stdout.write(`${JSON.stringify(account)}\n`)
+      return account.lost === 0 && !account.unread && failed <= interruptions
+    } finally {
+      client.kill()
+    }
+  })
+}
+
+async function loseMachine(
+  bed: Bed,
+  name: string,
+  { alert }: UpgradedService,
+  client: Client,
+): Promise<void> {
+  const victim = bed.cluster.agents[2]!
+  const job = (): Promise<Job> => bed.first.get<Job>(`/v1/jobs/${name}`)
+  client.takePause()
+  await step('a machine dies', async () => {
+    await kill(bed, victim)
+    if (alert)
+      await eventually(async () => alert.test((await job()).alert ?? ''), 'the service reports it')
+    await writesAgain(client)
+  })
+  report(client)
+  await step('it is replaced', async () => {
+    await addMachineIn(bed, 'c')
+    for (const { id, node } of await bed.volumes())
+      if (node === victim.name) await bed.say(`volume delete ${id} --force --yes`)
+    const isWhole = ({ proven, alert }: Job): boolean => proven === 3 && alert === undefined
+    await eventually(async () => isWhole(await job()), 'the service is healthy')
+  })
+  report(client)
+}
+
+async function writesAgain(client: Client): Promise<void> {
+  const { confirmed } = client
+  await eventually(() => client.confirmed > confirmed + 5, 'the client writes')
+}
+
+function report(client: Client): void {
+  process.stdout.write(
+    `     longest pause ${client.takePause().toFixed(1)} s, ${client.failed} writes failed so far\n`,
+  )
+}
+
+/** Returns a key with its certificate. */
+async function certificate(bed: Bed): Promise<string> {
+  const request = 'openssl req -x509 -newkey rsa:2048 -nodes -keyout - -subj /CN=data.test'
+  const pem = await outputOf([...request.split(' '), '-addext', 'subjectAltName=DNS:*.data.test'])
+  bed.write('tls.pem', pem)
+  return pem
+}
+
+/** The fourth machine has no agent yet, so it is outside the mesh. */
+async function checkAccess(bed: Bed, name: string): Promise<void> {
+  const { directory } = bed.cluster
+  const [inner] = (await bed.first.get<Service>(`/v1/services/${name}`)).endpoints
+  const env = ['env', `PYTHONPATH=${directory}/modules`, `PASSWORD=${password}`]
+  const program = [...env, 'python3', join(import.meta.dirname, 'access.py'), name]
+  const addresses = [0, 1, 2].map((machine) => bed.network.options.hostOf(machine))
+  for (const [machine, words] of [
+    [0, [`${inner!.host}:${inner!.port}`]],
+    [3, [`${directory}/tls.pem`, ...addresses]],
+  ] as const) {
+    const { code, out, err } = await bed.execOn(machine, [...program, ...words], {
+      timeout: 300_000,
+    })
+    process.stdout.write(out)
+    assert.equal(code, 0, err)
+  }
+}
