@@ -100,7 +100,10 @@ tests:
   - name: only the condition of an alert check means a degraded service
     interval: 1m
     input_series:
-      - { series: 'starling_task_condition{job="c", job_name="kafka", code="alert"}', values: 1x5 stale }
+      - {
+          series: 'starling_task_condition{job="c", job_name="kafka", code="alert"}',
+          values: 1x5 stale,
+        }
       - { series: 'starling_task_condition{job="c", job_name="web", code="paused"}', values: 1x10 }
     alert_rule_test:
       - eval_time: 4m

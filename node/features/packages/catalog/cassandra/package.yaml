@@ -168,10 +168,25 @@ jobs:
               storage={starling.peers.storage}
               cql={starling.peers.cql}
               jmx={starling.peers.jmx}
-          - { if: auth, path: password, text: "{starling.secret.{package.name}-password}", onChange: nothing }
-          - &internal { if: auth, path: internal, text: "{starling.secret.{package.name}-internal}", onChange: nothing }
+          - {
+              if: auth,
+              path: password,
+              text: "{starling.secret.{package.name}-password}",
+              onChange: nothing,
+            }
+          - &internal {
+              if: auth,
+              path: internal,
+              text: "{starling.secret.{package.name}-internal}",
+              onChange: nothing,
+            }
           - { if: tls, path: tls.pem, text: "{starling.secret.{package.tls}}", onChange: nothing }
-          - { if: rackLabel, path: rack, text: "{starling.label.{package.rackLabel}}", onChange: nothing }
+          - {
+              if: rackLabel,
+              path: rack,
+              text: "{starling.label.{package.rackLabel}}",
+              onChange: nothing,
+            }
           - &login { path: login.py, text: "{package.login}" }
           - { if: auth, path: roles.py, text: "{package.roles}" }
           - { if: auth, path: role-replicas, text: "{package.roleReplicas}\n" }
@@ -282,7 +297,13 @@ jobs:
         resources: { cpu: 500, memory: "{package.memory}" }
         checks:
           - { type: tcp, port: cql, for: readiness, interval: 2s }
-          - { if: auth, type: command, command: [test, -e, roles-ready], for: readiness, timeout: 10s }
+          - {
+              if: auth,
+              type: command,
+              command: [test, -e, roles-ready],
+              for: readiness,
+              timeout: 10s,
+            }
         handoff: [bin/python3, handoff.py]
         stopGrace: 60s
       # The tools for backups run here, so they take none of the memory of the node.

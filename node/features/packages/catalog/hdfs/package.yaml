@@ -213,7 +213,8 @@ jobs:
         resources: { cpu: 100, memory: 256 }
   - id: "{package.name}-data"
     type: system
-    constraints: [{ if: rackLabel, attribute: "label.{package.rackLabel}", operator: like, value: "?*" }]
+    constraints:
+      [{ if: rackLabel, attribute: "label.{package.rackLabel}", operator: like, value: "?*" }]
     services: [{ if: rackLabel, name: "{package.base}-data", port: web }]
     update: { healthyDeadline: 1h, progressDeadline: 1h }
     volumes: [{ name: data, size: "{package.disk}" }]
@@ -225,7 +226,12 @@ jobs:
           - *core
           - *log
           - { path: peers, text: "name={starling.endpoints.{package.base}}", onChange: nothing }
-          - { if: rackLabel, path: rack, text: "{starling.label.{package.rackLabel}}", onChange: nothing }
+          - {
+              if: rackLabel,
+              path: rack,
+              text: "{starling.label.{package.rackLabel}}",
+              onChange: nothing,
+            }
           - { path: start.sh, text: "{package.dataNode}" }
         process: { command: [sh, start.sh] }
         env: { HDFS: "{package.base}", DISK: "{package.disk}", JAVA_TOOL_OPTIONS: "{package.java}" }

@@ -104,10 +104,25 @@ jobs:
             text: exec sh admin.sh MetadataQuorumCommand describe --status
           - { path: handoff.sh, text: "{package.handoff}" }
           - { path: Handoff.java, text: "{package.handoffClass}" }
-          - { if: auth, path: password, text: "{starling.secret.{package.name}-password}", onChange: nothing }
-          - { if: auth, path: internal, text: "{starling.secret.{package.name}-internal}", onChange: nothing }
+          - {
+              if: auth,
+              path: password,
+              text: "{starling.secret.{package.name}-password}",
+              onChange: nothing,
+            }
+          - {
+              if: auth,
+              path: internal,
+              text: "{starling.secret.{package.name}-internal}",
+              onChange: nothing,
+            }
           - { if: tls, path: tls.pem, text: "{starling.secret.{package.tls}}", onChange: nothing }
-          - { if: rackLabel, path: rack, text: "{starling.label.{package.rackLabel}}", onChange: nothing }
+          - {
+              if: rackLabel,
+              path: rack,
+              text: "{starling.label.{package.rackLabel}}",
+              onChange: nothing,
+            }
           - { if: tls, path: tls-domain, text: "{package.tlsDomain}" }
           - { path: security.sh, text: "{package.security}" }
           - path: server.properties

@@ -22,7 +22,12 @@ options:
     }
   java: { type: text, default: "", description: further options for each Java process }
   version: { type: text, default: "4.3.0", description: the version of the program }
-  auth: { type: boolean, default: false, description: requires a shared secret from workers and applications }
+  auth:
+    {
+      type: boolean,
+      default: false,
+      description: requires a shared secret from workers and applications,
+    }
 versions: { file: versions.yaml }
 values:
   # A worker itself takes 250 MiB, and an executor and its Python more than the heap.
