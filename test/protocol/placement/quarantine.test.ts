@@ -410,4 +410,32 @@ quarantine('the minority side of a network partition does not revert a release',
   assert.is(cluster.job.deployment!.state, 'successful')
 })
 
+quarantine('a restarted node does not keep a quarantine that the steward has excused', () => {
+  const cluster = new Cluster(8)
+  const { agents } = cluster
+  cluster.submit({ count: 2, tasks: good })
+  cluster.advance(30 * second)
+  const update = {
+    parallel: 2,
+    order: 'stop-first',
+    minHealthyTime: '8m',
+    healthyDeadline: '1h',
+    progressDeadline: '1h',
+  }
+  cluster.submit({ count: 2, tasks: tasksOf('sleep', '2000'), update })
+  cluster.advance(5 * second)
+  const { hosts, view } = cluster
+  const steward = view.stewardOf('app')
+  const [bystander, late] = [...'abcdefgh'].filter((it) => it !== steward && !hosts.includes(it))
+  for (const member of [...hosts, bystander]) agents.powerOff(member)
+  cluster.advance(20 * second)
+  for (const member of [...hosts, bystander]) agents.start(member)
+  cluster.advance(40 * second)
+  agents.kill(late)
+  agents.start(late)
+  cluster.advance(3 * minute)
+  assert.is(cluster.job.deployment.state, 'running')
+  assert.is(agents.core(late).view().job('app').quarantine, undefined)
+})
+
 quarantine.run()
