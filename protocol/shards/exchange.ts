@@ -13,10 +13,10 @@ import { SparseMap } from '../base/sparse.ts'
 import type { EffectSink } from '../contract/effect.ts'
 import type { Knowledge } from '../contract/shards.ts'
 import type { Placement } from '../placement/placement.ts'
+import { entriesFor } from '../placement/state/list-entry.ts'
 import { keyOfPlaced, type Placed, readPlaced } from '../placement/state/placed.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
 import { isEnded } from '../records/allocation.ts'
-import { hashOfKey } from '../records/kept.ts'
 import type { Replica } from '../replication/replica.ts'
 import { compareRecords, type ReplicaRecord } from '../replication/store/record.ts'
 import { Completeness } from './completeness.ts'
@@ -342,8 +342,7 @@ export class ShardExchange {
   #mayHideGlobalVersion(placed: Placed): boolean {
     const { isPresent, lists } = this.#init
     if (isPresent(placed.member)) return false
-    const hash = hashOfKey(keyOfPlaced(placed))
-    return !lists.entries(placed.body.job, placed.member).some(({ key }) => key === hash)
+    return entriesFor(placed, lists.of(placed.member)).length === 0
   }
 
   /** An instance stops itself only when it sees the winner of its slot. */

@@ -9,14 +9,14 @@ import { type JobId, type MemberId, type Millis, millisOf } from '../../base/id.
 import type { Notification } from '../../contract/effect.ts'
 import { isSameNews, toldReasonFields } from '../../records/allocation.ts'
 import { flagsOf } from '../../records/instance-flags.ts'
-import { entriesOf, hashOfKey, isKept } from '../../records/kept.ts'
+import { isKept } from '../../records/kept.ts'
 import { kinds } from '../../records/kinds.ts'
 import { newestVersionOf } from '../job/deployment.ts'
 import { type Job, jobVersion } from '../job/job.ts'
 import type { PlacementContext, Written } from './context.ts'
 import type { Inventory, InventoryChange } from './inventory.ts'
+import { entriesFor } from './list-entry.ts'
 import { keyOfPlaced, type Placed } from './placed.ts'
-import { keyOfJob } from './placement-ring.ts'
 
 export interface NotificationSources {
   readonly context: Pick<PlacementContext, 'self' | 'read' | 'versions' | 'shards'>
@@ -134,9 +134,8 @@ export function isLateCopy(placed: Placed, { context, time }: NotificationSource
   if (millisOf(body.createdStamp) >= time - newsMs) return false
   const list = kinds.kept.read(context.read(kinds.kept.key(member))?.body ?? null)
   if (list === undefined) return false
-  const key = keyOfPlaced(placed)
-  const entry = entriesOf(list, keyOfJob(body.job)).find((each) => each.key === hashOfKey(key))
-  return entry === undefined ? isKept(list, key) : entry.flags === flagsOf(body)
+  const [entry] = entriesFor(placed, list)
+  return entry === undefined ? isKept(list, keyOfPlaced(placed)) : entry.flags === flagsOf(body)
 }
 
 function isNews(

@@ -8,11 +8,10 @@
 import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { isPresent, type MemberState } from '../../base/member-state.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
-import { entriesOf, hashOfKey } from '../../records/kept.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from './context.ts'
-import { keyOfPlaced, type Placed } from './placed.ts'
-import { keyOfJob } from './placement-ring.ts'
+import { entriesFor } from './list-entry.ts'
+import type { Placed } from './placed.ts'
 
 /** After this time the old record is believed. An engine may come up this much later than its machine. */
 const believedAfterMs = 30_000
@@ -55,9 +54,7 @@ export class ReconnectedMembers {
   #isOlderThanListed(placed: Placed): boolean {
     if (!placed.isSharded) return false
     const list = kinds.kept.read(this.#context.read(kinds.kept.key(placed.member))?.body ?? null)
-    const entries = list === undefined ? [] : entriesOf(list, keyOfJob(placed.body.job))
-    const hash = hashOfKey(keyOfPlaced(placed))
-    return entries.some(({ key, stamp }) => key === hash && stamp > placed.stamp)
+    return list !== undefined && entriesFor(placed, list).some(({ stamp }) => stamp > placed.stamp)
   }
 
   /** An allocation of a member that this one has never seen has arrived. */
