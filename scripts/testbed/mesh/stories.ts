@@ -26,12 +26,13 @@ export async function switchOn(bed: MeshBed): Promise<void> {
   await said(bed.agent('a1'), 'mesh on')
   for (const host of bed.hosts) await bed.instance(host, isOnMesh)
   await bed.allReach()
-  for (const host of bed.hosts)
-    assert.doesNotMatch(
-      await bed.on(host, 'ss', '-Htn', 'dport = 4601'),
-      / 10\./,
-      'an agent uses the tunnel',
-    )
+  for (const host of bed.hosts) {
+    // The names process probes the same port through the tunnel, to detect dead machines.
+    const sockets = await bed.on(host, 'ss', '-Htnp', 'dport = 4601 or sport = 4601')
+    const own = sockets.split('\n').filter((line) => line.includes(`pid=${bed.agent(host).pid},`))
+    assert.notEqual(own.length, 0, 'an agent has no connection')
+    assert.doesNotMatch(own.join('\n'), / 10\./, 'an agent uses the tunnel')
+  }
 }
 
 export async function ingressServes(bed: MeshBed): Promise<void> {
