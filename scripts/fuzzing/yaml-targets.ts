@@ -14,7 +14,8 @@ import {
 import { objectsIn } from '../../node/cli/compat/manifest-file.ts'
 import { UnreadableFile } from '../../node/compat/shared/conversion.ts'
 import { readFields } from '../../node/compat/shared/yaml-fields.ts'
-import { PackageFailure, readPackage } from '../../node/features/packages/package.ts'
+import { PackageFailure } from '../../node/features/packages/package.ts'
+import { assemble } from '../../node/features/packages/sources.ts'
 import { parseYamlOf, withPositions } from '../../node/http/job-file/positions.ts'
 import { jobFrom } from '../../node/http/job-file/text.ts'
 import { RequestProblem } from '../../node/http/problem.ts'
@@ -55,6 +56,21 @@ function lock(text: string): string {
 }
 
 const file = 'fuzzed.yaml'
+const withVersions = `package: a
+version: 1-1
+description: a
+options: {version: {type: text, default: a, description: a}}
+versions: {file: a}
+jobs: [{}]
+---
+- {version: a, from: [b], platform: c, substitutes: []}`
+
+/** The second document stands for each file beside the package. */
+function readPackage(text: string): Promise<unknown> {
+  const [written = '', beside = ''] = text.split('\n---\n')
+  return assemble(file, written, async () => beside)
+}
+
 const ofRequest = { isRefusal: oneOf(RequestProblem) }
 const ofSimulator = { isRefusal: (error: unknown) => error instanceof FileProblem }
 
@@ -85,8 +101,8 @@ export const yamlTargets: readonly Target[] = [
   ),
   ofText(
     'whole-package',
-    () => files('node/features/packages/catalog/*.yaml'),
-    (text) => readPackage(file, text),
+    () => [...files('node/features/packages/catalog/*.yaml'), withVersions],
+    readPackage,
     { isRefusal: oneOf(PackageFailure) },
   ),
 ]

@@ -5,7 +5,7 @@ import { CommandFailure } from '../../client/failure.ts'
 import { optionsIn } from '../../features/packages/labels.ts'
 import type { Package } from '../../features/packages/package.ts'
 import { findPackage, listPackages } from '../../features/packages/sources.ts'
-import { versionOf, withArtifacts } from '../../features/packages/versions.ts'
+import { jobsOf, versionOf } from '../../features/packages/versions.ts'
 import { type CommonOptions, print, printJson, reading } from '../command.ts'
 import { table } from '../text/table.ts'
 import { explained, type InstalledJob, installedJobs } from './installed.ts'
@@ -64,7 +64,7 @@ function asListed(found: Package): object {
   const isText = (item: unknown): boolean => typeof item === 'string'
   return {
     ...found,
-    jobs: version ? withArtifacts(found.jobs, version) : found.jobs,
+    jobs: version ? jobsOf(found, version) : found.jobs,
     secrets: found.secrets.filter(isText),
     ready: Array.isArray(found.ready) ? found.ready.filter(isText).join('\n') : found.ready,
   }

@@ -20,6 +20,7 @@ import {
   withDefault,
 } from '../../../protocol/base/schema.ts'
 import { type OptionValue, optionBounds, valueProblem } from '../../../protocol/input/option.ts'
+import { digestSchema, sourceSchema } from '../../../protocol/records/job/artifact.ts'
 import { parseYaml } from '../../http/yaml.ts'
 
 const sentence = text({ min: 1, max: 1000 })
@@ -51,6 +52,15 @@ const versionSchema = object({
   /** The installed versions that a rolling update may replace with this one. */
   from: withDefault(list(versionName, 64), []),
   artifacts: withDefault(list(value, limits.artifactsPerTask), []),
+  /** Such as `linux/arm64`. The jobs then run only on nodes of this platform. */
+  platform: optional(text({ min: 1, max: 64 })),
+  /** Files that take the place of others in the jobs. `replaces` is the source of the other file. */
+  substitutes: optional(
+    list(
+      object({ replaces: sourceSchema, source: sourceSchema, sha256: digestSchema }),
+      limits.artifactsPerTask,
+    ),
+  ),
 })
 
 /** A text, or `{ if: OPTION, then: TEXT }`. */

@@ -6,7 +6,7 @@ import { jobSchema } from '../../../protocol/records/job/job.ts'
 import { type Labels, labelsOf, splitVersion } from './labels.ts'
 import { type Package, PackageFailure } from './package.ts'
 import { fill, type Values, valuesOf } from './values.ts'
-import { versionOf, withArtifacts } from './versions.ts'
+import { jobsOf, versionOf } from './versions.ts'
 
 export interface Rendered {
   readonly jobs: readonly { readonly [field: string]: unknown }[]
@@ -34,7 +34,7 @@ export function render(
   const options = Object.keys(from.options).map((option) => [option, values[option]])
   const secrets = (fill(from.secrets, values) as unknown[]).map(String)
   const chosen = versionOf(from, values.version)
-  const templates = chosen ? withArtifacts(from.jobs, chosen) : from.jobs
+  const templates = chosen ? jobsOf(from, chosen) : from.jobs
   const version = chosen ? chosen.version + splitVersion(from.version).revision : from.version
   const jobs = (fill(templates, values) as unknown[]).map(normalized).map((job) => {
     if (!isPlainObject(job) || typeof job.id !== 'string')

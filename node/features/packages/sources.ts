@@ -101,7 +101,7 @@ async function readFrom(path: string): Promise<Package> {
 }
 
 /** `read` gets the files beside the package. */
-async function assemble(
+export async function assemble(
   source: string,
   written: string,
   read: (name: string) => Promise<string>,

@@ -60,11 +60,22 @@ function requireSafeStep(found: Package, installed: string, wanted: string): voi
   )
 }
 
+export function jobsOf({ jobs }: Package, version: ProgramVersion): unknown[] {
+  const filled = withArtifacts(jobs, version) as unknown[]
+  if (version.platform === undefined) return filled
+  const constraint = { attribute: 'node.platform', operator: '=', value: version.platform }
+  return filled.map((job) =>
+    isPlainObject(job) ? { ...job, constraints: [job.constraints ?? [], constraint].flat() } : job,
+  )
+}
+
 /** Replaces `{package.artifacts}` with the artifacts of the version. Nested lists are joined too. */
-export function withArtifacts(part: unknown, version: ProgramVersion): unknown {
+function withArtifacts(part: unknown, version: ProgramVersion): unknown {
   if (part === artifactsItem) return version.artifacts
   if (Array.isArray(part)) return part.flatMap((item) => withArtifacts(item, version))
   if (!isPlainObject(part)) return part
+  const substitute = version.substitutes?.find(({ replaces }) => replaces === part.source)
+  if (substitute) return { ...part, source: substitute.source, sha256: substitute.sha256 }
   const fields = Object.entries(part).map(([name, value]) => [name, withArtifacts(value, version)])
   return Object.fromEntries(fields)
 }

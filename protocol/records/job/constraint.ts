@@ -12,7 +12,7 @@ import {
 } from '../../base/schema.ts'
 
 const attribute = described(
-  '`node.name`, `node.id`, `node.address` or a node label.',
+  '`node.name`, `node.id`, `node.address`, `node.platform` (such as `linux/arm64`) or a node label.',
   text({ min: 1, max: 128 }),
   'label.zone',
 )

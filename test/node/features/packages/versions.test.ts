@@ -1,4 +1,5 @@
 /** The option `version` chooses a program's files, and an upgrade takes only the steps that the package allows. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { planInstallation } from '../../../../node/features/packages/installation.ts'
@@ -8,6 +9,7 @@ import { listPackages } from '../../../../node/features/packages/sources.ts'
 import { canonicalLength } from '../../../../protocol/base/bytes.ts'
 import { limits } from '../../../../protocol/base/limits.ts'
 import { check } from '../../../../protocol/base/schema.ts'
+import { attributeOf } from '../../../../protocol/placement/fit/attribute.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 
 const test = suite('packages/versions')
@@ -40,6 +42,17 @@ test('an upgrade of the package keeps the version, also one from before the opti
     assert.equal(tasks[0].artifacts, [file('java'), file('1.0')])
     assert.is(labels['package.version'], '1.0-7')
   }
+})
+
+test('a version for another platform has its own files and nodes', () => {
+  const substitutes = [{ replaces: file('java').source, ...file('arm-java') }]
+  const arm = { ...versionOf('3.0-arm64', []), platform: 'linux/arm64', substitutes }
+  const both = checkPackage('db', { ...written, versions: [...written.versions, arm] })
+  const [{ tasks, constraints }] = render(both, 'db', { version: arm.version }).jobs
+  assert.equal(tasks[0].artifacts, [file('arm-java'), file('3.0-arm64')])
+  const [{ attribute, value }] = constraints
+  assert.is(attributeOf(attribute, 'm', { labels: {}, platform: 'linux/arm64' }), value)
+  assert.is(attributeOf(attribute, 'm', { labels: { [attribute]: 'own' }, platform: value }), 'own')
 })
 
 test('only the listed steps are accepted', () => {
