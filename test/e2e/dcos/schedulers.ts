@@ -107,5 +107,13 @@ export function testSchedulers(test: Test, bedOf: () => Bed): void {
     }
     const [job] = (await bed.must('POST /package/render', ours)).marathonJson.jobs
     assert.equal([job.id, job.volumes[0].size], ['cache', 99])
+
+    const { results } = await bed.must('POST /package/list-versions', { packageName: 'postgres' })
+    assert.ok(Object.keys(results).length > 1)
+    for (const packageVersion of Object.keys(results)) {
+      const order = { packageName: 'postgres', packageVersion }
+      const [{ labels }] = (await bed.must('POST /package/render', order)).marathonJson.jobs
+      assert.is(labels['package.version'], packageVersion)
+    }
   })
 }

@@ -1,5 +1,7 @@
 /** The packages that can be installed: those that come with Starling, and then those of the repositories. */
+
 import { attempt } from '../../../base/attempt.ts'
+import { splitVersion } from '../../../features/packages/labels.ts'
 import type { Package } from '../../../features/packages/package.ts'
 import { listPackages } from '../../../features/packages/sources.ts'
 import { type Json, type JsonObject, own } from '../../shared/json.ts'
@@ -34,7 +36,21 @@ export async function offersOf(call: Call) {
 }
 
 async function ownOffers(): Promise<Offer[]> {
-  return (await listPackages()).map((each) => ({ definition: definitionOf(each), own: each }))
+  return (await listPackages())
+    .flatMap(byVersion)
+    .map((each) => ({ definition: definitionOf(each), own: each }))
+}
+
+/** Returns the package, and a copy for each other version of its program, which has that one as its default. */
+function byVersion(found: Package): Package[] {
+  const { versions = [], options } = found
+  const others = versions.filter(({ version }) => version !== options.version!.default)
+  const copies = others.map(({ version }) => ({
+    ...found,
+    version: version + splitVersion(found.version).revision,
+    options: { ...options, version: { ...options.version!, default: version } },
+  }))
+  return [found, ...copies]
 }
 
 /** Resolves with the versions of a package, the one first that is installed if nobody names another. */
