@@ -72,6 +72,8 @@ const jobFields = {
   troubled: whole,
   /** What a failing `alert` check of an instance reports. */
   alert: optional(anyText),
+  /** For a person: the handoff that an update, drain or scale-down waits for. */
+  handoff: optional(anyText),
   /** It is there while the newest version is quarantined, because nodes went down soon after it started on them. */
   quarantine: optional(
     object({

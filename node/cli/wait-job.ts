@@ -67,6 +67,7 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     const handoff = handoffAmong(job.count, allocations)
     if (handoff?.count === job.count && isStuck(handoff))
       throw new CommandFailure(`${id} cannot be scaled to ${job.count}: ${handoff.text}`, [
+        'the scale-down continues as soon as it can',
         `\`starling scale ${id} ${handoff.slot + 1}\` cancels the scale-down`,
       ])
     const lacksRequired =
@@ -82,7 +83,7 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     trouble = isDone
       ? undefined
       : (troubleOf(awaited) ??
-        handoff?.text ??
+        job.handoff ??
         longerProofOf(job, awaited) ??
         (await downloads.look(job, awaited)) ??
         (await hindrance.look()))

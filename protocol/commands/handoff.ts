@@ -8,16 +8,40 @@ import { isLive } from '../records/allocation.ts'
 import { handoffTaskOf } from '../records/job/handoff.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { keptVolumes } from '../records/job/volume.ts'
+import { awaitsHandoff } from '../records/volume.ts'
 import { type Facts, refusal } from './command.ts'
 
-export function handoffProblem(job: Job, wanted: JobSpec, facts: Facts): Problem | undefined {
+export function handoffProblem(
+  job: Job | undefined,
+  wanted: JobSpec,
+  facts: Facts,
+): Problem | undefined {
   if (wanted.count === 0 || handoffTaskOf(wanted) === undefined) return undefined
+  if (wanted.type === 'system') return undefined
+  if (job === undefined || job.count === 0) return startProblem(wanted, facts)
   for (let slot = wanted.count; slot < job.count; slot++) {
     const obstacle = obstacleIn(job, slot, facts)
     if (obstacle !== undefined)
       return refusal('invalid', `${job.id} cannot be scaled down: instance ${slot} ${obstacle}`)
   }
   return undefined
+}
+
+/** Stopping all instances needs no handoff. So all of them have to start again. */
+function startProblem(wanted: JobSpec, { volumes }: Facts): Problem | undefined {
+  const names = keptVolumes(wanted).map(({ name }) => name)
+  let needed = 0
+  for (const { id, member, body } of volumes.ofJob(wanted.id)) {
+    if (!awaitsHandoff(body) || !names.includes(body.name) || volumes.isDeleted(member, id))
+      continue
+    if (volumes.lastOf(body.job, body.slot, body.name)?.id === id)
+      needed = Math.max(needed, body.slot + 1)
+  }
+  if (wanted.count >= needed) return undefined
+  return refusal(
+    'invalid',
+    `${wanted.id} has the data of ${needed} instances. Start it with ${needed}, or delete the volumes that it no longer needs`,
+  )
 }
 
 function obstacleIn(job: Job, slot: number, facts: Facts): string | undefined {

@@ -68,7 +68,7 @@ function submit(command: CommandOf<'submit-job'>, facts: Facts): Outcome {
   const problem =
     modeProblem(command.mode, spec, job) ??
     mismatch(spec.id, command.ifMatch, job, facts) ??
-    (job && handoffProblem(job, spec, facts)) ??
+    handoffProblem(job, spec, facts) ??
     (job !== undefined && isSameJob(job, spec) ? undefined : presentProblem(spec, facts))
   if (problem !== undefined) return { problem }
   const cycle = cycleOf(spec, (id) => specOf(facts.job(id)))

@@ -89,6 +89,8 @@ export const volumeSchema = object(
     isPrepared: optional(boolean()),
     /** An instance was healthy with it, so there may be something in it that is missed. */
     isUsed: boolean(),
+    /** Its instance has a `handoff` command, and no removal has finished or been skipped since it last started. */
+    needsHandoff: optional(boolean()),
     /** The stable ports that its last allocation had, by name. The next one gets the same. */
     ports: optional(hostPorts),
     copy: optional(volumeCopySchema),
@@ -142,6 +144,12 @@ export function isHandedOver({ move }: Pick<VolumeBody, 'move'>): boolean {
 /** A task was started on it, or it begins with a copy. A task can write long before it is healthy. */
 export function mayHaveData({ isUsed, isPrepared }: VolumeBody): boolean {
   return isUsed || isPrepared === true
+}
+
+/** Whether the other instances may still count on its data or its vote. */
+export function awaitsHandoff(body: VolumeBody): boolean {
+  const { needsHandoff = false, isUsed, leftBehindAt } = body
+  return needsHandoff && isUsed && leftBehindAt === undefined && !isHandedOver(body)
 }
 
 export function moveVolumeTimes(body: VolumeBody, moved: Moved): VolumeBody {

@@ -9,6 +9,7 @@ export interface CheckedJob {
   readonly id: JobId
   readonly count: number
   readonly spec: { readonly type: string }
+  readonly handoff?: { readonly text: string }
 }
 
 export interface CheckedView {

@@ -6,7 +6,7 @@
  * about all others.
  */
 import { jobOfRun } from '../../protocol/records/job/job-id.ts'
-import type { CheckedCluster, CheckedMachine, CheckedTask } from './checked.ts'
+import type { CheckedCluster, CheckedJob, CheckedMachine, CheckedTask } from './checked.ts'
 
 /** Pairs of members in one check: 1,024 members ask about each other, or 104 of 10,000 ask about all. */
 const pairsMax = 1_048_576
@@ -90,6 +90,17 @@ export function witnesses<T>(machines: readonly T[], most: number): T[] {
   return Array.from({ length: most }, (_, i) => machines[Math.floor((i * machines.length) / most)]!)
 }
 
+/** A node may lack room for a system job, so this does not require an instance on each. */
+function* systemDivergences(
+  cluster: CheckedCluster,
+  { id, handoff }: CheckedJob,
+): Iterable<string> {
+  if (handoff !== undefined) yield `S4: ${id} still waits: ${handoff.text}`
+  for (const machine of cluster.machines)
+    if (machine.runtime.running().filter(({ job }) => job === id).length > 1)
+      yield `S4: ${id} runs twice on ${machine.id}`
+}
+
 function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine, mayWait: MayWait) {
   const running = new Map<string, CheckedTask[]>()
   for (const machine of cluster.machines)
@@ -104,7 +115,8 @@ function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine, may
     const tasks = running.get(job.id) ?? []
     const slots = new Set(tasks.map((task) => task.slot))
     running.delete(job.id)
-    if (job.spec.type === 'batch') continue
+    if (job.spec.type === 'system') yield* systemDivergences(cluster, job)
+    if (job.spec.type !== 'service') continue
     const isTooMany = tasks.length > slots.size || tasks.some(({ slot }) => slot >= job.count)
     const wanted = Array.from({ length: job.count }, (_, slot) => slot)
     if (isTooMany || wanted.some((slot) => !slots.has(slot) && !mayWait(job.id, slot)))

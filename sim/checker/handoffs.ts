@@ -44,7 +44,8 @@ export class HandoffChecker implements TaskWatcher {
       isSettled &&
       body.wasHealthy &&
       !body.tasks.some((task) => observedConditions(task).length > 0)
-    if (!isRemoval && !(wasHealthy && madeWayForChange(body))) return
+    const isPlanned = madeWayForChange(body) || reason?.code === 'system-job-updated'
+    if (!isRemoval && !(wasHealthy && isPlanned)) return
     const latest = runtime.handoffs.latest.get(allocation)
     if (latest?.isDone && latest.action === (isRemoval ? 'remove' : 'restart')) return
     this.#violations.push(

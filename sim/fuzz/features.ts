@@ -150,7 +150,10 @@ export function handoffs(dice: Dice): object[] {
     fields: { update: update(dice, { order: 'stop-first', parallel: 1 }) },
     ...oneOf<object>(dice, {}, { singleton: true }),
   }
-  return changing(dice, 'handoffs', job, { submit: 0, scale: 3, edit: 1, delete: 0 })
+  const scaled = changing(dice, 'handoffs', job, { submit: 0, scale: 3, edit: 1, delete: 0 })
+  const withVolumes = scaled.map((load) => ({ ...load, onLost: 'wait' }))
+  const onEachNode = { count: 1, cpu: job.cpu, handoff: job.handoff, fields: { type: 'system' } }
+  return oneOf(dice, scaled, withVolumes, changing(dice, 'handoffs', onEachNode, edits))
 }
 
 export const features = {

@@ -35,7 +35,7 @@ class Cluster extends Simulator {
     this.task = { name: 'main', process: { command: ['x'] }, handoff: command }
     startWarm(this)
     assert.ok(this.submit(fields, 60).ok)
-    assert.equal(this.slots(), [0, 1, 2])
+    assert.equal(this.slots(), fields.type === 'system' ? [0, 0, 0, 0, 0] : [0, 1, 2])
   }
 
   ask(command, seconds = 1) {
@@ -166,6 +166,78 @@ for (const [state, end] of Object.entries(ends))
     const { handoff: open, healthy } = cluster.up()[0].core.view().job('db')
     assert.equal([open.slot, open.state, healthy, cluster.slots()], [2, state, 1, [0]])
   })
+
+for (const singleton of [false, true])
+  handoff(`a removal resumes when the agent that left is back (singleton: ${singleton})`, () => {
+    const cluster = new Cluster(['wait', '50000'], { singleton })
+    const host = cluster.hostOf(2)
+    cluster.scale(2, 3)
+    ends.interrupted(host)
+    cluster.run(60 * second)
+    assert.equal(cluster.slots(), [0, 1])
+    host.start(cluster.up())
+    cluster.run(200 * second)
+    cluster.assertLog(['2 remove 2', '2 stop', '2 remove 2', '2 stop'])
+    assert.is(host.core.view().job('db').handoff, undefined)
+  })
+
+handoff('a job that was stopped starts with all instances that have not been removed', () => {
+  const cluster = new Cluster(['true'])
+  cluster.scale(0, 10)
+  assert.match(cluster.scale(1).problem.detail, 'the data of 3 instances')
+  assert.ok(cluster.scale(3, 30).ok)
+  cluster.scale(2, 30)
+  cluster.ask({ type: 'delete-job', job: 'db' }, 10)
+  assert.match(cluster.submit({ count: 1 }).problem.detail, 'the data of 2 instances')
+  assert.ok(cluster.submit({ count: 2 }, 30).ok)
+  assert.equal(cluster.slots(), [0, 1])
+})
+
+handoff('a volume move outlasts a long handoff and a restart of its agent', () => {
+  const cluster = new Cluster(['wait', '400000'])
+  const [host, { volumes }] = [cluster.hostOf(2), cluster.bodyOf(2)]
+  const target = cluster.machines.find(({ runtime }) => runtime.running().length === 0)
+  assert.ok(
+    cluster.ask({ type: 'move-volume', member: host.id, volume: volumes.data, to: target.id }, 60)
+      .ok,
+  )
+  host.killAgent()
+  cluster.run(20 * second)
+  host.start(cluster.up())
+  cluster.run(500 * second)
+  assert.is(cluster.hostOf(2).id, target.id)
+})
+
+const system = { type: 'system', count: 1, constraints: [] }
+const turns = (count) => Array(count).fill(['0 restart', '0 stop']).flat()
+
+handoff('the update of a system job asks one node after the other', () => {
+  const cluster = new Cluster(['wait', '20000'], system)
+  cluster.submit({ ...system, tasks: [{ ...cluster.task, revision: '2' }] }, 15)
+  assert.equal(cluster.log, ['0 restart'])
+  assert.is(cluster.up()[0].core.view().job('db').handoff.state, 'working')
+  cluster.run(300 * second)
+  assert.equal([cluster.log, cluster.violations], [turns(5), []])
+})
+
+handoff('nodes that are drained together hand off a system job in turns', () => {
+  const cluster = new Cluster(['true'], system)
+  for (const { id } of cluster.machines.slice(1))
+    cluster.ask({ type: 'drain-node', member: id, draining: true, deadlineMs: null }, 0)
+  cluster.run(60 * second)
+  assert.equal([cluster.log, cluster.slots()], [turns(4), [0]])
+})
+
+handoff('the deadline of a drain ends the wait of a system job', () => {
+  const cluster = new Cluster(['wait', '9999999'], system)
+  cluster.ask(
+    { type: 'drain-node', member: cluster.machines[1].id, draining: true, deadlineMs: 30_000 },
+    25,
+  )
+  assert.equal(cluster.log, ['0 restart'])
+  cluster.run(10 * second)
+  assert.equal(cluster.log, turns(1))
+})
 
 handoff('an instance that has data and does not run cannot be scaled away', () => {
   const cluster = new Cluster(['true'])

@@ -3,6 +3,8 @@
  *
  * The host sees a scale-down by itself. For a restart it ignores the steward's stop requests, which are repeated, until
  * the command has succeeded. So the stop always rests on a current decision of the steward.
+ *
+ * A system job has no steward. Its hosts take turns by the handoffs in each other's records.
  */
 
 import type { Config } from '../../base/config.ts'
@@ -12,17 +14,20 @@ import { SparseMap } from '../../base/sparse.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { type Handoff, handoffMessageMax, handoffTaskOf } from '../../records/job/handoff.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
+import type { Reason, ReasonCode } from '../../records/reasons.ts'
 import { madeWayForChange, stopCodeOf } from '../job/stop-reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { StopRequest } from '../state/message.ts'
+import type { Placed } from '../state/placed.ts'
 import type { Step } from '../tasks/step.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
+import { drainEndsAt } from './rivals.ts'
 
 export interface HandoffsInit {
-  readonly config: Pick<Config, 'waitingRetryMs'>
-  readonly context: Pick<PlacementContext, 'stateOf' | 'canPersist'>
-  readonly inventory: Pick<Inventory, 'job' | 'allocationsOf'>
+  readonly config: Pick<Config, 'waitingRetryMs' | 'placementSettleMs'>
+  readonly context: PlacementContext
+  readonly inventory: Pick<Inventory, 'job' | 'node' | 'allocationsOf'>
 }
 
 export interface HandoffResult {
@@ -42,9 +47,18 @@ interface Progress {
   asked?: StopRequest
   /** Until then the last success allows a restart. */
   allowedUntil: Millis
+  /** Another node had the turn during the current run, so the result may be out of date. */
+  isOvertaken?: boolean
 }
 
 const refusedExitCode = 3
+
+const plannedSelfStops: readonly ReasonCode[] = [
+  'system-job-updated',
+  'mesh-changed',
+  'node-draining',
+  'constraint-unmet',
+]
 
 export class Handoffs {
   readonly #init: HandoffsInit
@@ -59,17 +73,36 @@ export class Handoffs {
    * the restart may be what it needs.
    */
   admit(runner: AllocationRunner, request: StopRequest, now: Millis): StopRequest | undefined {
-    const { id, healthy, handoff } = runner.body
+    const { id, healthy } = runner.body
     if (!healthy || !this.#taskOf(runner)) return request
     const progress = this.#progressOf(id)
     // A user skips the handoff. With any other reason than the steward's, the slot would get its old version back.
     if (stopCodeOf(request) === 'stopped-by-user' && now < progress.askedUntil)
-      return progress.asked
-    const isAllowed = handoff?.action === 'restart' && now < progress.allowedUntil
-    if (isAllowed || !madeWayForChange(request)) return request
+      return progress.asked ?? request
+    if (!madeWayForChange(request) || this.#askForRestart(runner, now)) return request
     progress.asked = request
-    progress.askedUntil = now + this.#twoRequestsMs
     return undefined
+  }
+
+  /** The same for a system job, whose host decides the stop. */
+  delaysSelfStop(runner: AllocationRunner, { code }: Reason, now: Millis): boolean {
+    const { body } = runner
+    if (!body.healthy || !this.#taskOf(runner) || !this.#isOfSystemJob(body)) return false
+    const isOverdue = now >= (drainEndsAt(this.#init.context) ?? Number.POSITIVE_INFINITY)
+    if (isOverdue || !plannedSelfStops.includes(code)) return false
+    if (this.#aheadOf(body) !== undefined) {
+      const progress = this.#progressOf(body.id)
+      progress.allowedUntil = 0
+      progress.isOvertaken = true
+    }
+    return !this.#askForRestart(runner, now)
+  }
+
+  /** Whether the instance is stopping because its removal has finished, or because a user has skipped it. */
+  isRemoved(runner: AllocationRunner): boolean {
+    const reason = runner.plannedEnd?.reason
+    if (reason?.code === 'scaled-down') return reason.count !== 0
+    return reason?.code === 'stopped-by-user' && this.#removalOf(runner) !== undefined
   }
 
   /** Whether the allocation keeps a slot that its job no longer has. */
@@ -93,7 +126,9 @@ export class Handoffs {
     const progress = this.#progressOf(id)
     if (handoff?.action !== goal.action || handoff.count !== goal.count) {
       runner.setHandoff({ ...goal, state: 'pending' })
-      progress.nextRunAt = step.now
+      // Another node of a system job may have asked at the same moment.
+      const settleMs = this.#isOfSystemJob(runner.body) ? this.#init.config.placementSettleMs : 0
+      progress.nextRunAt = step.now + settleMs
     }
     if (step.now < progress.nextRunAt) return progress.nextRunAt
     const message = this.#obstacle(runner.body, goal)
@@ -102,6 +137,7 @@ export class Handoffs {
       return step.now + this.#init.config.waitingRetryMs
     }
     progress.running = step.issue()
+    progress.isOvertaken = false
     const args = goal.count === undefined ? [goal.action] : [goal.action, String(goal.count)]
     step.out.push({ type: 'run-handoff', id: progress.running, allocation: id, task: task!, args })
     return undefined
@@ -113,7 +149,7 @@ export class Handoffs {
     const progress = this.#progress.get(id)
     if (progress?.running !== result.id) return false
     const isDone = result.exitCode === 0
-    const allowsRestart = isDone && handoff!.action === 'restart'
+    const allowsRestart = isDone && handoff!.action === 'restart' && !progress.isOvertaken
     progress.running = undefined
     progress.allowedUntil = allowsRestart ? now + this.#twoRequestsMs : 0
     progress.nextRunAt = Math.max(progress.allowedUntil, now + this.#init.config.waitingRetryMs)
@@ -124,6 +160,27 @@ export class Handoffs {
 
   forget(id: AllocationId): void {
     this.#progress.delete(id)
+  }
+
+  /** Returns true if a recent success allows the restart. */
+  #askForRestart({ body }: AllocationRunner, now: Millis): boolean {
+    const progress = this.#progressOf(body.id)
+    if (body.handoff?.action === 'restart' && now < progress.allowedUntil) return true
+    progress.askedUntil = now + this.#twoRequestsMs
+    return false
+  }
+
+  /** The instance of a system job that has the turn before this one. */
+  #aheadOf({ job }: AllocationBody): Placed | undefined {
+    const { inventory, context } = this.#init
+    return inventory.allocationsOf(job).find(({ member, body }) => {
+      const isAhead = body.state === 'stopping' || (body.handoff && member < context.self)
+      return isAhead && !isEnded(body.state) && isPresent(context.stateOf(member))
+    })
+  }
+
+  #isOfSystemJob({ job }: AllocationBody): boolean {
+    return this.#init.inventory.job(job)?.spec.type === 'system'
   }
 
   /** The record of an instance that ends during its removal says so, unless a user wanted that. */
@@ -158,6 +215,8 @@ export class Handoffs {
     if (body.state !== 'running') return 'waiting for the instance to start'
     // The next agent would not know that there is something to cancel.
     if (!context.canPersist()) return 'the node cannot write to its disk'
+    const ahead = this.#isOfSystemJob(body) && this.#aheadOf(body)
+    if (ahead) return `waiting for ${inventory.node(ahead.member)?.name ?? ahead.member}`
     if (action !== 'remove') return undefined
     const all = inventory.allocationsOf(body.job)
     const highest = all.findLast(

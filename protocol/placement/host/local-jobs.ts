@@ -1,6 +1,6 @@
 /**
  * What this member does for a job as a whole, beside running its allocations. It places system jobs on its own node,
- * and it forgets allocations that ended long ago.
+ * resumes interrupted removals, and forgets allocations that ended long ago.
  */
 
 import type { Config } from '../../base/config.ts'
@@ -12,6 +12,8 @@ import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { allocationIdOf } from '../../records/job/job-id.ts'
+import { countsSlots } from '../fit/occupancy.ts'
+import type { Job } from '../job/job.ts'
 import { workOn } from '../state/blame.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
@@ -51,7 +53,8 @@ export class LocalJobs {
 
   onJobChanged(id: JobId): void {
     this.#systemJobs.note(id)
-    if (this.#systemJobs.has(id) || this.ended.hasJob(id)) this.#touched.add(id)
+    if (this.#systemJobs.has(id) || this.ended.hasJob(id) || this.#slotsToRemove(id).length > 0)
+      this.#touched.add(id)
   }
 
   /** The node has changed, so each system job may or may not run on it now. */
@@ -93,6 +96,7 @@ export class LocalJobs {
     workOn(id, () => {
       this.#forgetEnded(id, now, out)
       this.#placeSystemJob(id, now, out)
+      this.#resumeRemovals(id, now, out)
     })
   }
 
@@ -108,19 +112,40 @@ export class LocalJobs {
   }
 
   #placeSystemJob(id: JobId, now: Millis, out: EffectSink): void {
-    const { config, allocations, ownState, random } = this.#init
     const job = this.#systemJobs.job(id)
-    if (job === undefined || allocations.roster.hasJob(id)) return
+    if (job !== undefined && !this.#init.allocations.roster.hasJob(id))
+      this.#place(job, 0, now, out)
+  }
+
+  /** No steward places a slot over the count. So the node of its volume starts it, until its handoff is done. */
+  #resumeRemovals(id: JobId, now: Millis, out: EffectSink): void {
+    const { inventory, allocations } = this.#init
+    const { roster } = allocations
+    for (const slot of this.#slotsToRemove(id)) {
+      const job = inventory.job(id)!
+      const isInTheWay = job.spec.constraints.some(countsSlots) && roster.hasJob(id)
+      if (!isInTheWay && roster.ofSlot(id, slot).length === 0) this.#place(job, slot, now, out)
+    }
+  }
+
+  #slotsToRemove(id: JobId): number[] {
+    const job = this.#init.inventory.job(id)
+    if (job?.spec.type !== 'service') return []
+    return this.#init.allocations.volumes.slotsToRemove(job.spec, job.count)
+  }
+
+  #place(job: Job, slot: number, now: Millis, out: EffectSink): void {
+    const { config, allocations, ownState, random } = this.#init
+    const { id, version, specHash } = job
     const own = ownState()
     if (own.isLeaving) return
-    const { failures, notBefore } = nextAttempt(job, this.ended.latest(id, 0))
-    const refusal = refusalNow(own) ?? refusalToBegin(job, { job: id, slot: 0 }, own, now)
+    const { failures, notBefore } = nextAttempt(job, this.ended.latest(id, slot))
+    const refusal = refusalNow(own) ?? refusalToBegin(job, { job: id, slot }, own, now)
     if (now < notBefore) this.#deadlines.setEarliest(id, notBefore)
     else if (refusal !== undefined) this.#deadlines.setEarliest(id, now + config.waitingRetryMs)
     else {
-      const { version, specHash } = job
-      const allocation = allocationIdOf(id, 0, random.hex(8))
-      const wanted = { job: id, slot: 0, version, specHash, allocation, failures, ended: [] }
+      const allocation = allocationIdOf(id, slot, random.hex(8))
+      const wanted = { job: id, slot, version, specHash, allocation, failures, ended: [] }
       allocations.admit(wanted, now, out)
     }
   }

@@ -340,6 +340,7 @@ export class OwnAllocations {
     this.#holdIfNotDurable(runner, now)
     const step = { ...this.#step(id, now, out), lease }
     runner.advance(step)
+    if (this.handoffs.isRemoved(runner)) this.volumes.noteRemoval(runner.body)
     const handoffAt = this.handoffs.review(runner, step)
     runner.noteRevival(() => revivalStamp(this.#init, now))
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
@@ -443,7 +444,8 @@ export class OwnAllocations {
     const judgeAgainAt = (at: Millis): void => this.#deadlines.setEarliest(body.id, at)
     const lost = this.roster.review(runner) ?? this.volumes.stopReason(body)
     const own = { body, mayRun: runner.mayRun, isHandingOff: this.handoffs.delaysRemoval(runner) }
-    const reason = this.#claims.stopReason(own, ours, { now, judgeAgainAt }) ?? lost
+    const planned = this.#claims.stopReason(own, ours, { now, judgeAgainAt })
+    const reason = planned && !this.handoffs.delaysSelfStop(runner, planned, now) ? planned : lost
     if (reason !== undefined) runner.stop({ state: 'complete', reason }, now)
   }
 

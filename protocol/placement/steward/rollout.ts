@@ -191,5 +191,7 @@ function isUnderWay({ verdict, unprovenUntil }: SlotView): boolean {
 function compareUrgency(a: Outdated, b: Outdated): number {
   const served = Number(a.isHealthy) - Number(b.isHealthy)
   const drained = Number(a.verdict.cause === 'update') - Number(b.verdict.cause === 'update')
-  return served || drained || a.slot - b.slot
+  // A primary that goes last fails over only once.
+  const active = Number(!a.verdict.old.body.isStandby) - Number(!b.verdict.old.body.isStandby)
+  return served || drained || active || a.slot - b.slot
 }

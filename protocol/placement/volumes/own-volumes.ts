@@ -2,6 +2,7 @@
  * The volumes on this node. An allocation takes those of its slot, or new ones, and gives them back when surely none of
  * its tasks runs any more. So no two allocations ever use one volume.
  */
+
 import {
   type AllocationId,
   type JobId,
@@ -16,6 +17,7 @@ import type { Value } from '../../base/value.ts'
 import type { EffectSink, TaskVolume } from '../../contract/effect.ts'
 import type { VolumeMeasured } from '../../contract/event.ts'
 import { type AllocationBody, hasDoneItsWork, type TaskStatus } from '../../records/allocation.ts'
+import { handoffTaskOf } from '../../records/job/handoff.ts'
 import { type JobSpec, stablePortNames } from '../../records/job/job.ts'
 import { add, type Resources } from '../../records/job/resources.ts'
 import {
@@ -31,6 +33,7 @@ import { kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { isStaged, jobOfOwner, type RestoreBody, stagingOwner } from '../../records/restore.ts'
 import {
+  awaitsHandoff,
   excessOf,
   generationOf,
   type ImportedVolume,
@@ -310,11 +313,13 @@ export class OwnVolumes {
       const before = body ?? (isNew ? this.#beginningOf(volume, { job, slot }, now) : undefined)
       const isUsed = before?.isUsed ?? false
       const isOfSystemJob = spec.type === 'system'
+      const needsHandoff = !isOfNode && !isOfSystemJob && handoffTaskOf(spec) !== undefined
       const owner = {
         job,
         slot,
         ...(isOfNode && { isOfNode }),
         ...((isOfSystemJob || before?.isOfSystemJob) && { isOfSystemJob }),
+        ...((needsHandoff || before?.needsHandoff) && { needsHandoff }),
       }
       const reserved = volume.isReserved && { isReserved: true }
       this.write(id, { ...before, ...owner, ...reserved, name, size, allocation, isUsed })
@@ -386,6 +391,28 @@ export class OwnVolumes {
       if ((healthy && !body.isUsed) || (isPrepared && isNewUse))
         this.write(volume, { ...body, isUsed: body.isUsed || healthy, isPrepared: true })
     }
+  }
+
+  /** The removal of the instance has finished, or a user has skipped it. */
+  noteRemoval({ volumes = {} }: AllocationBody): void {
+    for (const id of Object.values(volumes)) {
+      const body = this.#volumes.get(id)
+      if (body?.needsHandoff) this.write(id, { ...body, needsHandoff: false })
+    }
+  }
+
+  /** The slots over the count whose volumes are here, and whose removal has not finished. */
+  slotsToRemove(spec: JobSpec, count: number): number[] {
+    if (this.isEmpty || count === 0 || handoffTaskOf(spec) === undefined) return []
+    const surplus = [...this.#volumes.values()].filter(
+      ({ job, slot }) => job === spec.id && slot >= count,
+    )
+    const names = keptVolumes(spec).map(({ name }) => name)
+    const isOpen = (slot: Slot): boolean =>
+      [...this.#heldFor(spec, slot)].some(
+        ([, body]) => names.includes(body.name) && awaitsHandoff(body),
+      )
+    return [...new Set(surplus.filter(isOpen).map(({ slot }) => slot))]
   }
 
   /** Returns the volumes as the tasks of the allocation get them, those that go with it, too. */

@@ -54,7 +54,7 @@ export function openHandoff(count: number, all: readonly Instance[]): OpenHandof
   return undefined
 }
 
-/** Whether a scale-down needs a person. */
+/** Whether a scale-down makes no progress. */
 export function isStuck({ action, state }: Handoff): boolean {
   return action === 'remove' && (state === 'refused' || state === 'interrupted')
 }
@@ -65,11 +65,15 @@ export function checkHandoff(
   path: string,
   complain: (path: string, message: string) => void,
 ): void {
-  const stopsFirst = job.update.order !== 'start-first' || job.singleton || hasKeptVolumes(job)
+  const stopsFirst =
+    job.type === 'system' ||
+    job.update.order !== 'start-first' ||
+    job.singleton ||
+    hasKeptVolumes(job)
   for (const [i, task] of job.tasks.entries()) {
     if (task.handoff === undefined) continue
     const field = `${path}[${i}].handoff`
-    if (job.type !== 'service') complain(field, 'is only for a job with type: service')
+    if (job.type === 'batch') complain(field, 'is not for a batch job')
     else if (roleOf(task) !== 'main') complain(field, 'is only for a main task')
     else if (task !== handoffTaskOf(job)) complain(field, 'is allowed in only one task')
     else if (!stopsFirst) complain(field, 'needs a persistent volume, or update.order: stop-first')

@@ -34,7 +34,7 @@ function stuckHandoffs({ jobs = [] }: Facts): Finding[] {
     const finding = warning(
       'handoff-stuck',
       `The scale-down of the job ${id} cannot finish: ${handoff.text}.`,
-      `Run \`starling scale ${id} ${handoff.slot + 1}\`. Fix the cause, and then scale down again.`,
+      `It continues when the cause is fixed. \`starling scale ${id} ${handoff.slot + 1}\` cancels it.`,
     )
     return { ...finding, job: id }
   })
