@@ -232,6 +232,8 @@ function createTimekeeper(
     self,
     maxClockDriftMs: config.maxClockDriftMs,
     isPresent: (member) => isPresent(stateOf(member)),
+    present: () => parts().membership.census.present(),
+    probe: (member, now, out) => parts().membership.watch.askOnce(member, now, out),
     isLone: () => parts().membership.census.size <= 1 && expected().length <= 1,
     machinesAhead: () => {
       const { membership, placement } = parts()

@@ -47,6 +47,10 @@ export class PeerClocks {
     this.#clocks.set(from, { ...justHeard, offsetMs })
   }
 
+  forget(member: MemberId): void {
+    this.#clocks.delete(member)
+  }
+
   has(member: MemberId): boolean {
     return this.#clocks.has(member)
   }

@@ -27,6 +27,7 @@ import { type ClockReading, majorityOffset } from './majority-time.ts'
 import type { ClockMessage } from './message.ts'
 import { PeerClocks } from './peer-clocks.ts'
 import { ScheduleLag } from './schedule-lag.ts'
+import { Survey } from './survey.ts'
 
 /**
  * Every member that can be reached is heard by then: a probe a second, and some for links that have to be made first.
@@ -48,6 +49,9 @@ export interface TimekeeperInit {
   /** Two members that are each right within half of this never refuse each other's records. */
   readonly maxClockDriftMs: Millis
   readonly isPresent: (member: MemberId) => boolean
+  readonly present: () => readonly MemberId[]
+  /** Its ack tells the member's time. */
+  readonly probe: (member: MemberId, now: Millis, out: EffectSink) => void
   /** Whether no other member is known, not even a dead one. */
   readonly isLone: () => boolean
   /**
@@ -71,6 +75,7 @@ interface MachinesAhead {
 export class Timekeeper {
   readonly time = new ClusterTime()
   readonly #lag = new ScheduleLag()
+  readonly #survey = new Survey()
   readonly #init: TimekeeperInit
   readonly #toleranceMs: Millis
   readonly #peers: PeerClocks
@@ -231,11 +236,20 @@ export class Timekeeper {
     out: EffectSink,
   ): void {
     if (askedAt === undefined) return
+    for (const member of this.#survey.onAck(from, this.steadyTime(now))) this.#peers.forget(member)
     this.#peers.hear(from, millisOf(exchange.clock), askedAt, now)
     const differs = this.#peers.differs(from, this.time.offsetMs)
     if (this.agreesWith(from)) this.#wasShared = true
     if (differs && this.#peers.isToBeTold(from, now)) this.#tellAge(from, false, now, out)
-    if (differs || this.isDoubted) this.#compare(now)
+    const isUnchanged = (differs || this.isDoubted) && this.#compare(now) === 'unchanged'
+    if (isUnchanged) this.#askOthers(now, out)
+  }
+
+  #askOthers(now: Millis, out: EffectSink): void {
+    const { self, present, probe } = this.#init
+    if (!this.#survey.isDue(this.steadyTime(now))) return
+    for (const member of this.#survey.start(self, present(), this.steadyTime(now)))
+      probe(member, now, out)
   }
 
   onMessage(from: MemberId, { ageMs, isReply }: ClockMessage, now: Millis, out: EffectSink): void {
@@ -316,19 +330,21 @@ export class Timekeeper {
     return Math.max(0, sorted[Math.floor((sorted.length - 1) / 2)] ?? 0)
   }
 
-  #compare(now: Millis): void {
-    if (now < this.#togetherUntil || this.#nextLeapMs !== 0) return
+  #compare(now: Millis): 'undecided' | 'unchanged' | 'settled' {
+    if (now < this.#togetherUntil || this.#nextLeapMs !== 0) return 'undecided'
+    if (this.#survey.isOpen(this.steadyTime(now))) return 'undecided'
     const { self, isPresent } = this.#init
     const { offsetMs } = this.time
     const own: ClockReading = { member: self, offsetMs, ageMs: now - this.#since }
     const others = this.#peers.readings(isPresent, now)
-    if (others.length === 0) return
+    if (others.length === 0) return 'undecided'
     const right = majorityOffset(own, others, this.#toleranceMs)
-    if (right === undefined) return
-    if (right === offsetMs && !this.isDoubted) return
+    if (right === undefined) return 'undecided'
+    if (right === offsetMs && !this.isDoubted) return 'unchanged'
     // After a restart, the lag that is remembered is that behind the others' time.
     if (!this.isDoubted) this.#lag.correct(right - offsetMs)
     this.#settleOn(right, now)
+    return 'settled'
   }
 
   /** The cluster's time is `now` and this offset. */
