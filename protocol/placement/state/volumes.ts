@@ -229,9 +229,15 @@ export class Volumes {
     if (this.#deleted.size === 0) return []
     const isOne = ({ id, member, body }: PlacedVolume) =>
       isOfSlot(body, slot, name) && body.leftBehindAt === undefined && this.isRecovered(member, id)
+    const recovered = [...this.ofJob(job)].filter(isOne)
+    // A volume may have reached the generation of its successor before its node heard of the recovery.
+    const isFollowed = ({ id }: PlacedVolume): number =>
+      Number(recovered.some(({ body }) => body.follows?.volume === id))
     const byGeneration = (a: PlacedVolume, b: PlacedVolume) =>
-      generationOf(b.body) - generationOf(a.body) || this.#compare(a, b)
-    return [...this.ofJob(job)].filter(isOne).sort(byGeneration)
+      generationOf(b.body) - generationOf(a.body) ||
+      isFollowed(a) - isFollowed(b) ||
+      this.#compare(a, b)
+    return recovered.toSorted(byGeneration)
   }
 
   /** Whether no instance may go on with the volume. After a deferred deletion its instance may. */

@@ -96,6 +96,22 @@ late('a host that has missed copies continues from the one that was recovered', 
   assert.equal(archivesAt(hostWith(withOlderCopy, recovery), agents), archives)
 })
 
+late('of two recovered volumes of one generation, the successor counts', () => {
+  const [agents, old] = begin()
+  copy(agents, old, 'a')
+  const first = recover(agents, old)
+  const next = inUse(agents)
+  const archives = copy(agents, next, 'b')
+  const latest = recover(agents, next)
+  // Behind a network partition, the old one has won against a rival meanwhile.
+  const [key, written] = recordOf(agents, old)
+  const [, { body, stamp }] = recordOf(agents, next)
+  const follows = { ...body.follows, volume: 'rival.data' }
+  const raised = [key, { ...written, stamp: stamp + 1, body: { ...written.body, follows } }]
+  const host = hostWith(raised, recordOf(agents, next), first, latest)
+  assert.equal(archivesAt(host, agents), archives)
+})
+
 late('a host that knows a newer copy than the recovered one continues from that', () => {
   const [agents, old] = begin()
   copy(agents, old, 'a')
