@@ -236,6 +236,13 @@ export class SlotSearch {
     return refusalOf(this.requirements, { ...candidate, free }, this.occupancy, now)
   }
 
+  /** The node that has the slot's volume, if it cannot run the slot now. */
+  refusingHolder(slot: number): Candidate | undefined {
+    const holder = this.#holderOf(slot)
+    const candidate = holder === undefined ? undefined : this.candidate(holder)
+    return candidate && this.refusal(candidate, slot) ? candidate : undefined
+  }
+
   /** Returns why the slot cannot run now where its volume is. Undefined if it can, or if it has none. */
   volumeProblem(slot: number): Reason | undefined {
     if (this.#awaitsSharedVolume(slot)) return volumeIsNotCreated

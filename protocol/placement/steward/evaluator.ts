@@ -433,7 +433,13 @@ export class Evaluator {
       hasUsedVolumes: inventory.volumes.areUsed(job.id),
       isWaiting: this.#init.blocked.has(job.id),
       isFallbackHopeless: this.#init.blocked.isFallbackHopeless(job, inventory.networking),
-      isFallbackBeyondLimit: (slot) => this.#init.slotPlacer.isFallbackBeyondLimit(job, slot),
+      isFallbackBarred: (slot) =>
+        this.#init.slotPlacer.isFallbackBarred(slot, {
+          job,
+          ring: this.#init.stewardship.ring,
+          statusOf,
+          now,
+        }),
       isUnconfirmed: (placed) => reconnected?.unconfirmedUntil(placed, now) !== undefined,
       doubtedUntil: (placed) => reconnected?.doubtedUntil(placed, now),
       now,

@@ -47,8 +47,8 @@ export interface ReconcileInput {
    * True if no node has room for the version that the job falls back to, while the current one asks for something else.
    */
   readonly isFallbackHopeless?: boolean
-  /** True if a quota keeps that version out of the slot, and lets the current one in. */
-  readonly isFallbackBeyondLimit?: (slot: number) => boolean
+  /** True if a quota or the node of its volume keeps that version out of the slot, and lets the current one in. */
+  readonly isFallbackBarred?: (slot: number) => boolean
   /**
    * Defined while the record of the allocation is older than the return of its member, which may have lost the tasks.
    */

@@ -122,11 +122,19 @@ export class SlotPlacer {
     return this.#scarcity.rules.mayStopOthers(spec)
   }
 
-  /** True if a quota keeps the job's last proven version out of the slot, and lets the current one in. */
-  isFallbackBeyondLimit(job: Job, slot: number): boolean {
+  /** True if a quota, or the node with the slot's volume, refuses the last proven version but not the current one. */
+  isFallbackBarred(
+    slot: number,
+    of: Pick<Evaluation, 'job' | 'ring' | 'statusOf' | 'now'>,
+  ): boolean {
+    const { job } = of
     const fallback = fallbackOf(job)
+    if (fallback === undefined) return false
     const isBeyond = (version: Job): boolean => isBeyondLimit(version, slot, this.#scarcity)
-    return fallback !== undefined && isBeyond(fallback) && !isBeyond(job)
+    if (isBeyond(fallback)) return !isBeyond(job)
+    if (fallback.spec.volumes === undefined || !this.#blocked.has(job.id)) return false
+    const holder = this.searchFor({ ...of, job: fallback }).refusingHolder(slot)
+    return holder !== undefined && this.searchFor(of).refusal(holder, slot) === undefined
   }
 
   contestFor(slotSearch: SlotSearch, of: Pick<Evaluation, 'job' | 'ring' | 'now'>): Contest {

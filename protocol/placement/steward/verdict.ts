@@ -392,7 +392,7 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
   const hasFailedToo = latest.body.state === 'failed' && isCurrent(fallback, latest.body)
   if (trialSlot !== slot) return fallback
   const isForbidden = input.fallbackMissing?.code === 'security-level'
-  return hasFailedToo || isForbidden || isFallbackHopeless || input.isFallbackBeyondLimit?.(slot)
+  return hasFailedToo || isForbidden || isFallbackHopeless || input.isFallbackBarred?.(slot)
     ? job
     : fallback
 }

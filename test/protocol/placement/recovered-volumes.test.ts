@@ -85,6 +85,20 @@ for (const how of [{ goesOn: true } as const, {}])
     assert.is(stateOf(agents, old), 'goesOn' in how ? 'left-behind' : undefined)
   })
 
+volumes('a slot gets the new version if only that fits on the node of its volume', () => {
+  const withCpu = (cpu) => ({ ...job, tasks: [{ ...job.tasks[0], resources: { cpu } }] })
+  const [agents, { member }] = begin(withCpu(500))
+  agents.tell(member, { type: 'leave-requested', keepTasks: false })
+  agents.advance(60 * second)
+  agents.powerOff(member)
+  agents.start(member, { cpu: 200, disk: 1000 })
+  agents.advance(20 * second)
+  assert.equal(places(agents), [])
+  agents.submit(member, withCpu(100))
+  agents.advance(30 * second)
+  assert.equal(places(agents), [`0@${member}`])
+})
+
 volumes('an instance keeps a volume whose deletion is deferred', () => {
   const [agents, old] = begin()
   assert.ok(giveUp(agents, old, { isDeferred: true }).ok)
