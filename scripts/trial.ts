@@ -9,6 +9,7 @@ import { tryClients } from './trials/clients/trial.ts'
 import { tryTogether } from './trials/compose/together.ts'
 import { tryCompose } from './trials/compose/trial.ts'
 import { tryIsolatedHadoop } from './trials/data/isolated-hadoop.ts'
+import { tryIsolatedStores } from './trials/data/isolated-stores.ts'
 import { tryScaling } from './trials/data/scaling.ts'
 import { trySparkUpgrade } from './trials/data/spark-upgrade.ts'
 import { tryData } from './trials/data/trial.ts'
@@ -57,6 +58,7 @@ const trials = {
   'postgres-upgrade': () => tryDataUpgrade('postgres'),
   'spark-upgrade': trySparkUpgrade,
   'isolated-hadoop': tryIsolatedHadoop,
+  'isolated-stores': tryIsolatedStores,
   backups: tryBackups,
   production: tryProduction,
   data: tryData,
@@ -109,6 +111,7 @@ kafka-scaling, cassandra-scaling: the service grows to four instances, shrinks t
 kafka-upgrade, cassandra-upgrade, hdfs-upgrade, postgres-upgrade, spark-upgrade: the service gets a new version,
   in three zones and with authentication. Then a machine dies, and is replaced. They need root, and HDFS Java.
 isolated-hadoop: HDFS and YARN run in an isolated folder, and a machine dies during a MapReduce job. It needs root.
+isolated-stores: Kafka and Cassandra run in an isolated folder. It needs root.
 backups: PostgreSQL, alone and with a replica, is backed up to S3 while it takes writes. Its cluster is destroyed, and a
   new one must have the rows. It needs scripts/testbed/install-rclone.sh.
 production: the commands of docs/guides/production.md run on three machines with the mesh and Docker. A bad release must

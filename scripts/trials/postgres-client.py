@@ -13,6 +13,8 @@ import psycopg
 from services import endpoints_of
 
 ended = threading.Event()
+CHECKS = "CHECKS_CONNECTION" in os.environ
+TABLE = "checked" if CHECKS else "trial"
 
 
 def connect():
@@ -38,6 +40,16 @@ def connect():
             time.sleep(0.5)
 
 
+def check_connection():
+    """What a connection pool does before it lends a connection."""
+    global database
+    try:
+        database.execute("")
+    except psycopg.Error:
+        database.close()
+        database = connect()
+
+
 def execute(statement, number):
     """Returns whether the number was acknowledged."""
     global database
@@ -54,17 +66,19 @@ def execute(statement, number):
 
 threading.Thread(target=lambda: (sys.stdin.read(), ended.set()), daemon=True).start()
 database = connect()
-database.execute("create table if not exists trial (number bigint)")
+database.execute(f"create table if not exists {TABLE} (number bigint)")
 confirmed = []
 number = 0
 while not ended.is_set():
-    if execute("insert into trial values (%s)", number):
+    if CHECKS:
+        check_connection()
+    if execute(f"insert into {TABLE} values (%s)", number):
         confirmed.append(number)
         print(number, flush=True)
     number += 1
     time.sleep(0.01)
 database.close()
-kept = [number for (number,) in connect().execute("select number from trial")]
+kept = [number for (number,) in connect().execute(f"select number from {TABLE}")]
 print(
     json.dumps(
         {

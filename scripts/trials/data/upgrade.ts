@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import type { Allocation } from '../../../node/api/allocations.ts'
 import type { Job } from '../../../node/api/jobs.ts'
 import type { Service } from '../../../node/api/services.ts'
 import { keepDownloads } from '../../cluster/downloads.ts'
@@ -20,7 +21,7 @@ const timeoutSeconds = 5
 
 export async function tryDataUpgrade(name: keyof typeof upgradedServices): Promise<boolean> {
   const service = upgradedServices[name]
-  const { options, versions, library, interruptions = 0 } = service
+  const { options, versions, library, endsSessions } = service
   for (const version of versions) await keepDownloads(name, { ...options, version })
   return await withZonedBed(async (bed) => {
     await bed.say(`secret set ${name}-password`, password)
@@ -29,14 +30,18 @@ export async function tryDataUpgrade(name: keyof typeof upgradedServices): Promi
       installWith(bed, name, { ...options, version: versions[0] }),
     )
     const env = ['PAUSE=0.1', `TIMEOUT=${timeoutSeconds}`, `STARLING_TOKEN=${bed.first.token}`]
-    const client = new Client(bed.cluster.directory, {
-      name,
-      library,
-      password,
-      apis: [bed.first.api],
-      wrap: bed.commandOn(0, ['env', ...env]),
-      command: await service.client?.(bed),
-    })
+    const command = await service.client?.(bed)
+    const startClient = (...more: string[]): Client =>
+      new Client(bed.cluster.directory, {
+        name,
+        library,
+        password,
+        apis: [bed.first.api],
+        wrap: bed.commandOn(0, ['env', ...env, ...more]),
+        command,
+      })
+    const pooled = endsSessions ? startClient('CHECKS_CONNECTION=1') : undefined
+    const client = startClient()
     try {
       await writesAgain(client)
       if (options.auth)
@@ -47,15 +52,25 @@ export async function tryDataUpgrade(name: keyof typeof upgradedServices): Promi
       )
       const { failed } = client
       report(client)
+      if (pooled) await requireNoFailure(pooled)
       await step('the service reports the new version', () => service.checkUpgraded(bed))
       await loseMachine(bed, name, service, client)
       const account = await client.finish()
       process.stdout.write(`${JSON.stringify(account)}\n`)
-      return account.lost === 0 && !account.unread && failed <= interruptions
+      return account.lost === 0 && !account.unread && failed <= (endsSessions ? 1 : 0)
     } finally {
       client.kill()
+      pooled?.kill()
     }
   })
+}
+
+async function requireNoFailure(pooled: Client): Promise<void> {
+  const { confirmed, lost } = await pooled.finish()
+  process.stdout.write(
+    `     with tested connections, ${pooled.failed} writes failed and ${confirmed} succeeded\n`,
+  )
+  assert.deepEqual([pooled.failed, lost], [0, 0])
 }
 
 async function loseMachine(
@@ -74,6 +89,8 @@ async function loseMachine(
     await writesAgain(client)
   })
   report(client)
+  if (name === 'hdfs')
+    await step('the drain of a second DataNode waits', () => requireDrainToWait(bed))
   await step('it is replaced', async () => {
     await addMachineIn(bed, 'c')
     for (const { id, node } of await bed.volumes())
@@ -82,6 +99,20 @@ async function loseMachine(
     await eventually(async () => isWhole(await job()), 'the service is healthy')
   })
   report(client)
+}
+
+async function requireDrainToWait(bed: Bed): Promise<void> {
+  const running = async (): Promise<Allocation[]> => {
+    const { items } = await bed.first.get<{ items: Allocation[] }>('/v1/allocations?node=n2')
+    return items.filter(({ job, state }) => job === 'hdfs-data' && state === 'running')
+  }
+  await bed.say('drain n2')
+  const waits = ({ handoff }: Allocation): boolean => handoff?.state === 'working'
+  await eventually(async () => (await running()).every(waits), 'the handoff has answered')
+  const after = await running()
+  for (const { id, stage } of after) process.stdout.write(`     ${id}: ${stage}\n`)
+  assert.equal(after.length, 1)
+  await bed.say('uncordon n2')
 }
 
 async function writesAgain(client: Client): Promise<void> {

@@ -14,8 +14,11 @@ export interface UpgradedService {
   /** The package of PyPI that the client needs. */
   readonly library?: string
   client?(bed: Bed): Promise<string[]>
-  /** Each restart of a primary ends the statement that runs. */
-  readonly interruptions?: number
+  /**
+   * No session outlasts the restart of its server, so the client fails one write. A second client tests its connection
+   * before each write, as a pool does, and must fail none.
+   */
+  readonly endsSessions?: boolean
   /** What the service reports while the third machine is dead. */
   readonly alert?: RegExp
   /** Throws unless the service itself reports the new version, and the zones. */
@@ -85,7 +88,8 @@ const postgres: UpgradedService = {
   options: { disk: 512, replicas: 2 },
   versions: ['18.4', '18.6'],
   library: 'psycopg[binary]==3.3.9',
-  interruptions: 3,
+  endsSessions: true,
+  alert: /instance \d is down/,
   async checkUpgraded(bed) {
     assert.match(await bed.run('postgres', 'status'), /PostgreSQL 18\.6/)
   },

@@ -18,7 +18,7 @@ def places(port):
     """Those of all nodes, in the order of their slots, and which of them is this node."""
     with open("peers") as file:
         found = dict(line.split("=") for line in file.read().split())[port].split(",")
-    return found, found.index(f"{os.environ['HOST']}:{os.environ['PORT_' + port.upper()]}")
+    return found, found.index(f"{os.environ['STARLING_ADVERTISED']}:{os.environ['PORT_' + port.upper()]}")
 
 
 def known_to(place):

@@ -1,7 +1,7 @@
 # `nodetool decommission`, with what has to come before it.
 set -eu
 nodes=$(sed -n 's/^jmx=//p' peers | tr , ' ')
-own=$HOST:$PORT_JMX
+own=$STARLING_ADVERTISED:$PORT_JMX
 at() { (export NODE=$1 && shift && exec sh commands/nodetool "$@"); }
 
 if [ "${nodes##* }" != "$own" ]; then

@@ -215,6 +215,8 @@ jobs:
               partitioner: org.apache.cassandra.dht.Murmur3Partitioner
               endpoint_snitch: GossipingPropertyFileSnitch
               listen_address: {starling.host}
+              broadcast_address: {starling.advertised}
+              broadcast_rpc_address: {starling.advertised}
               storage_port: {starling.port.storage}
               rpc_address: {starling.host}
               native_transport_port: {starling.port.cql}

@@ -1,7 +1,7 @@
 # A node of Cassandra. `joined` is on its volume once it has all its data. Until then it may not be a seed, because
 # seeds begin without any.
 set -eu
-mine=$HOST:$PORT_STORAGE
+mine=$STARLING_ADVERTISED:$PORT_STORAGE
 others=$(sed -n 's/^storage=//p' peers | tr , '\n' | grep -vxF "$mine" | paste -sd , -)
 
 # A node that has left cannot come back with its data. It has left if the others know of no node besides themselves.

@@ -11,6 +11,9 @@ hdfsSettings() {
   echo "flink.hadoop.dfs.client.use.datanode.hostname: true"
   # A small cluster has no data node to spare for one that dies during a write.
   echo "flink.hadoop.dfs.client.block.write.replace-datanode-on-failure.best-effort: true"
+  echo "flink.hadoop.ipc.client.connect.timeout: 3000"
+  echo "flink.hadoop.dfs.client.failover.sleep.max.millis: 2000"
+  echo "flink.hadoop.dfs.client.failover.max.attempts: 90"
   ids= id=0
   for each in $(tr , ' ' < hdfs); do
     echo "flink.hadoop.dfs.namenode.rpc-address.$HDFS.$id: $each"

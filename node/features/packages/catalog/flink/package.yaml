@@ -1,5 +1,5 @@
 package: flink
-version: 2.3.0-1
+version: 2.3.0-2
 description: Apache Flink for SQL and Java, with a JobManager and TaskManagers
 licence: Apache-2.0
 options:

@@ -4,31 +4,61 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** `Status health | peers ADDRESS...` asks the web servers of NameNodes. It prints their problems, and then fails. */
+/** `Status health | peers | blocks ADDRESS...` asks the web servers of NameNodes. It prints their problems, and then fails. */
 public class Status {
-  public static void main(String[] args) {
+  record Metric(String name, String label) {}
+
+  static final Metric MISSING = new Metric("MissingBlocks", "missing blocks");
+  static final Metric UNDER_REPLICATED = new Metric("LowRedundancyBlocks", "under-replicated blocks");
+  static final Metric REPLICATING = new Metric("PendingReconstructionBlocks", "blocks being replicated");
+  static final Metric STALE = new Metric("NumStaleDataNodes", "stale DataNodes");
+  static final Metric DEAD = new Metric("NumDeadDataNodes", "dead DataNodes");
+
+  public static void main(String[] args) throws InterruptedException {
     var addresses = Arrays.copyOfRange(args, 1, args.length);
-    String problems = args[0].equals("health") ? health(addresses) : peers(addresses);
+    String problems = switch (args[0]) {
+      case "health" -> health(addresses);
+      case "blocks" -> blocks(addresses);
+      default -> peers(addresses);
+    };
     System.out.println(problems.isEmpty() ? "ok" : problems);
     System.exit(problems.isEmpty() ? 0 : 1);
   }
 
   static String health(String[] addresses) {
+    String beans = activeBeans(addresses);
+    if (beans.isEmpty()) return "no NameNode is active";
+    var problems = counted(beans, MISSING, UNDER_REPLICATED);
+    // HDFS lists a replaced DataNode as dead until the NameNode restarts. So that alone is no problem.
+    if (!problems.isEmpty()) problems.addAll(counted(beans, DEAD));
+    String nameNodes = peers(addresses);
+    if (!nameNodes.isEmpty()) problems.add(nameNodes);
+    return String.join(", ", problems);
+  }
+
+  /** Whether a DataNode may stop. One that has just stopped becomes stale only after 5 s. */
+  static String blocks(String[] addresses) throws InterruptedException {
+    Thread.sleep(7000);
+    String beans = activeBeans(addresses);
+    if (!isOperational(beans)) return "no NameNode is active and out of safe mode";
+    return String.join(", ", counted(beans, STALE, UNDER_REPLICATED, REPLICATING));
+  }
+
+  static String activeBeans(String[] addresses) {
     for (String address : addresses) {
       String beans = beansOf(address);
-      if (!field(beans, "tag.HAState").equals("active")) continue;
-      var problems = new ArrayList<String>();
-      String[][] counts = {{"MissingBlocks", "missing blocks"}, {"LowRedundancyBlocks", "under-replicated blocks"}};
-      for (var count : counts)
-        if (!field(beans, count[0]).equals("0")) problems.add(count[1] + ": " + field(beans, count[0]));
-      // HDFS lists a replaced DataNode as dead until the NameNode restarts. So that alone is no problem.
-      String dead = field(beans, "NumDeadDataNodes");
-      if (!problems.isEmpty() && !dead.equals("0")) problems.add("dead DataNodes: " + dead);
-      String nameNodes = peers(addresses);
-      if (!nameNodes.isEmpty()) problems.add(nameNodes);
-      return String.join(", ", problems);
+      if (field(beans, "tag.HAState").equals("active")) return beans;
     }
-    return "no NameNode is active";
+    return "";
+  }
+
+  static ArrayList<String> counted(String beans, Metric... metrics) {
+    var problems = new ArrayList<String>();
+    for (var metric : metrics) {
+      String value = field(beans, metric.name());
+      if (!value.equals("0")) problems.add(metric.label() + ": " + value);
+    }
+    return problems;
   }
 
   /** A NameNode that is still in safe mode could not take writes after a failover. */

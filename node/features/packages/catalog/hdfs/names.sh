@@ -22,6 +22,8 @@ done
   # A DataNode is dead after 10 heartbeats and 2 rechecks, which is 12 s. Until then a small cluster still writes to it.
   property dfs.namenode.stale.datanode.interval 5000
   property dfs.namenode.heartbeat.recheck-interval 1000
+  # A copy to a DataNode that has stopped is otherwise retried only after 5 to 10 minutes.
+  property dfs.namenode.reconstruction.pending.timeout-sec 60
   if [ -e data-nodes ]; then
     property net.topology.node.switch.mapping.impl Racks
     property dfs.namenode.reject-unresolved-dn-topology-mapping true

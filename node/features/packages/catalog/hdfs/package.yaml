@@ -57,6 +57,8 @@ jobs:
     services:
       - { name: "{package.base}", port: name, listen: 8020 }
       - { name: "{package.base}", port: web, listen: 9870 }
+      # By this name the DataNodes get the web ports of all NameNodes.
+      - { name: "{package.base}-web", port: web }
     tasks:
       - name: name
         artifacts: &hadoop
@@ -116,8 +118,8 @@ jobs:
               log4j.appender.out.layout=org.apache.log4j.PatternLayout
               log4j.appender.out.layout.ConversionPattern=%p %m (%c{1})%n
           - { path: start.sh, text: "{package.nameNode}" }
-          - { path: status.sh, text: "{package.status}" }
-          - { path: Status.java, text: "{package.statusClass}" }
+          - &status { path: status.sh, text: "{package.status}" }
+          - &status-class { path: Status.java, text: "{package.statusClass}" }
           - { if: rackLabel, path: Racks.java, text: "{package.racksClass}" }
           - if: rackLabel
             path: data-nodes
@@ -225,7 +227,13 @@ jobs:
           - *hadoop-sh
           - *core
           - *log
-          - { path: peers, text: "name={starling.endpoints.{package.base}}", onChange: nothing }
+          - *status
+          - *status-class
+          - path: peers
+            onChange: nothing
+            text: |
+              name={starling.endpoints.{package.base}}
+              web={starling.endpoints.{package.base}-web}
           - {
               if: rackLabel,
               path: rack,
@@ -246,6 +254,7 @@ jobs:
             body: RUNNING
             for: readiness
             timeout: 10s
+        handoff: [sh, status.sh]
   - if: mount
     id: "{package.name}-mount"
     type: system

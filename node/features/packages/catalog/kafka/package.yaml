@@ -161,7 +161,8 @@ jobs:
               if [ "$STARLING_SLOT" -ge 3 ]; then echo controller.quorum.auto.join.enable=false >> run.properties; fi
               if [ ! -d "$log" ]; then
                 mode=--no-initial-controllers
-                if [ "$PEERS_CONTROLLER" = "$HOST:$PORT_CONTROLLER" ]; then mode=--standalone; fi
+                own=$(printenv STARLING_ADVERTISED || echo "$HOST")
+                if [ "$PEERS_CONTROLLER" = "$own:$PORT_CONTROLLER" ]; then mode=--standalone; fi
                 rm -rf "$log.new"
                 sed "s#^log.dirs=.*#log.dirs=$log.new#" run.properties > new.properties
                 $java -cp 'jars/*' kafka.tools.StorageTool format --cluster-id={package.cluster} -c new.properties $mode

@@ -29,6 +29,8 @@ values:
   # 1, or 3 that vote.
   instances: { sum: [1, { least: [2, { sum: [replicas, replicas] }] }] }
   replicated: { whether: replicas }
+  handoff: { file: handoff.py }
+  drain: { file: drain.sh }
 # The second one is only for the instances among themselves. It stays when the user's password changes.
 secrets: ["{package.name}-password", "{package.name}-replication", "{package.name}-app-password"]
 jobs:
@@ -373,6 +375,9 @@ jobs:
                   synchronous_mode: true
                   postgresql: { use_pg_rewind: true, parameters: { max_connections: {package.connections} } }
           - { if: replicas, path: voters, text: "{starling.peers.raft}", onChange: nothing }
+          - { if: replicas, path: apis, text: "{starling.peers.patroni}", onChange: nothing }
+          - { if: replicas, path: handoff.py, text: "{package.handoff}" }
+          - { path: drain.sh, text: "{package.drain}" }
           # Raft knows each voter by a name, which has to stay when its instance moves. This says where that is now. While an
           # instance is missing, the last complete list counts.
           - if: replicas
@@ -443,6 +448,8 @@ jobs:
               export PATRONI_REWIND_USERNAME=patroni PATRONI_REWIND_PASSWORD=$REPLICATION
               [ "$#" = 0 ] || exec "$@"
               [ "$STARLING_SLOT" -le {package.replicas} ] || exec bin/python3 -c 'from patroni.raft_controller import main; main()' patroni
+              # A replica sends this to the primary, whose commits would otherwise wait longer for a dead one.
+              export PGOPTIONS='-c wal_sender_timeout=10s'
               exec bin/python3 -m patroni patroni
           - if: replicas
             path: commands/cluster
@@ -484,6 +491,7 @@ jobs:
               \endif
         process: { user: unprivileged, command: [sh, start.sh] }
         env:
+          REPLICAS: "{package.replicas}"
           PASSWORD: { secret: "{package.name}-password" }
           REPLICATION: { secret: "{package.name}-replication" }
           APP_PASSWORD: { secret: "{package.name}-app-password" }
@@ -504,6 +512,16 @@ jobs:
               interval: 1s,
               failures: 1,
             }
+          - if: replicas
+            type: command
+            command: [bin/python3, handoff.py, health]
+            for: alert
+            delay: 1m
+            interval: 1m
+            timeout: 1m
+            failures: 2
+        handoff: [{ if: replicas, then: bin/python3 }, { if: replicas, then: handoff.py }]
+        beforeStop: [sh, drain.sh]
         # SIGINT lets clients finish their statements no longer, and writes all to the disk.
         stopSignal: SIGINT
         stopGrace: 60s

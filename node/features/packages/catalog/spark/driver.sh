@@ -7,6 +7,9 @@ hdfsSettings() {
     org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider
   echo "spark.hadoop.dfs.client.use.datanode.hostname true"
   echo "spark.hadoop.dfs.client.block.write.replace-datanode-on-failure.best-effort true"
+  echo "spark.hadoop.ipc.client.connect.timeout 3000"
+  echo "spark.hadoop.dfs.client.failover.sleep.max.millis 2000"
+  echo "spark.hadoop.dfs.client.failover.max.attempts 90"
   ids= id=0
   for place in $(tr , ' ' < hdfs); do
     echo "spark.hadoop.dfs.namenode.rpc-address.$HDFS.$id $place"

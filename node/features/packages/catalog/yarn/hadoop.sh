@@ -19,6 +19,9 @@ hdfsSettings() {
   property dfs.client.use.datanode.hostname true
   # A small cluster has no data node to spare for one that dies during a write.
   property dfs.client.block.write.replace-datanode-on-failure.best-effort true
+  property ipc.client.connect.timeout 3000
+  property dfs.client.failover.sleep.max.millis 2000
+  property dfs.client.failover.max.attempts 90
   ids= id=0
   for each in $(tr , ' ' < hdfs); do
     fixed "dfs.namenode.rpc-address.$HDFS.$id" "$each"

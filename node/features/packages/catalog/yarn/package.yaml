@@ -1,5 +1,5 @@
 package: yarn
-version: 3.5.0-1
+version: 3.5.0-2
 description: Apache YARN with MapReduce, a ResourceManager and NodeManagers. It needs the package hdfs
 licence: Apache-2.0
 options:
