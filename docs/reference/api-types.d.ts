@@ -937,6 +937,7 @@ export interface Schemas {
       trouble?: string
       troubled: number
       alert?: string
+      handoff?: string
       quarantine?: { reason: string; nodes: ReadonlyArray<string>; retryAt?: number }
       images?: Record<string, string>
       mixedImages?: string
@@ -1435,6 +1436,7 @@ export interface Schemas {
     trouble?: string
     troubled: number
     alert?: string
+    handoff?: string
     quarantine?: { reason: string; nodes: ReadonlyArray<string>; retryAt?: number }
     images?: Record<string, string>
     mixedImages?: string
