@@ -823,6 +823,18 @@ export interface Schemas {
     }>
     spread?: ReadonlyArray<{ attribute: string }>
     affinities?: ReadonlyArray<{ attribute: string; value: string; weight?: number }>
+    neighbours?: ReadonlyArray<{
+      keep: "apart" | "together" | "spread"
+      labels?: Record<string, string>
+      match?: ReadonlyArray<{
+        key: string
+        operator: "in" | "not-in" | "exists" | "absent"
+        values?: ReadonlyArray<string>
+      }>
+      attribute?: string
+      weight?: number
+      maxSkew?: number
+    }>
     restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
     batch?: { parallelism?: number; deadline?: string; keep?: string }
     parameters?: {
@@ -1345,6 +1357,18 @@ export interface Schemas {
         }>
         spread?: ReadonlyArray<{ attribute: string }>
         affinities?: ReadonlyArray<{ attribute: string; value: string; weight?: number }>
+        neighbours?: ReadonlyArray<{
+          keep: "apart" | "together" | "spread"
+          labels?: Record<string, string>
+          match?: ReadonlyArray<{
+            key: string
+            operator: "in" | "not-in" | "exists" | "absent"
+            values?: ReadonlyArray<string>
+          }>
+          attribute?: string
+          weight?: number
+          maxSkew?: number
+        }>
         restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
         batch?: { parallelism?: number; deadline?: string; keep?: string }
         parameters?: {
@@ -1844,6 +1868,18 @@ export interface Schemas {
       }>
       spread?: ReadonlyArray<{ attribute: string }>
       affinities?: ReadonlyArray<{ attribute: string; value: string; weight?: number }>
+      neighbours?: ReadonlyArray<{
+        keep: "apart" | "together" | "spread"
+        labels?: Record<string, string>
+        match?: ReadonlyArray<{
+          key: string
+          operator: "in" | "not-in" | "exists" | "absent"
+          values?: ReadonlyArray<string>
+        }>
+        attribute?: string
+        weight?: number
+        maxSkew?: number
+      }>
       restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
       batch?: { parallelism?: number; deadline?: string; keep?: string }
       parameters?: {
@@ -2471,6 +2507,18 @@ export interface Schemas {
       }>
       spread?: ReadonlyArray<{ attribute: string }>
       affinities?: ReadonlyArray<{ attribute: string; value: string; weight?: number }>
+      neighbours?: ReadonlyArray<{
+        keep: "apart" | "together" | "spread"
+        labels?: Record<string, string>
+        match?: ReadonlyArray<{
+          key: string
+          operator: "in" | "not-in" | "exists" | "absent"
+          values?: ReadonlyArray<string>
+        }>
+        attribute?: string
+        weight?: number
+        maxSkew?: number
+      }>
       restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
       batch?: { parallelism?: number; deadline?: string; keep?: string }
       parameters?: {
@@ -4638,6 +4686,18 @@ export interface Schemas {
         }>
         spread?: ReadonlyArray<{ attribute: string }>
         affinities?: ReadonlyArray<{ attribute: string; value: string; weight?: number }>
+        neighbours?: ReadonlyArray<{
+          keep: "apart" | "together" | "spread"
+          labels?: Record<string, string>
+          match?: ReadonlyArray<{
+            key: string
+            operator: "in" | "not-in" | "exists" | "absent"
+            values?: ReadonlyArray<string>
+          }>
+          attribute?: string
+          weight?: number
+          maxSkew?: number
+        }>
         restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
         batch?: { parallelism?: number; deadline?: string; keep?: string }
         parameters?: {

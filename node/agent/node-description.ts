@@ -101,6 +101,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     hasQuotas: true,
     canRebalance: true,
     hasInstanceControls: true,
+    hasNeighbours: true,
     hasFrameworks: true,
     hasReasonCodes: true,
     coordinates: true,

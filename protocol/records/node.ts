@@ -83,6 +83,8 @@ export interface NodeBody {
    * `update.partition`, `docker.sharesProcesses`, `docker.logMounts` and a volume's `sharedAs`. Older agents do not.
    */
   readonly hasInstanceControls?: boolean | undefined
+  /** Its agent knows the job field `neighbours`. */
+  readonly hasNeighbours?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */
   readonly joins?: boolean | undefined
   /** The address at which the services of the node are reached. */
@@ -167,6 +169,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     forwards: optional(boolean()),
     holdsShards: optional(boolean()),
     hasInstanceControls: optional(boolean()),
+    hasNeighbours: optional(boolean()),
     joins: optional(boolean()),
     host: text({ max: 256 }),
     bindHost: optional(text({ max: 256 })),

@@ -108,6 +108,11 @@ export const startCodes = {
 
 export const refusalCodes = {
   'insufficient-resources': code('The node has too little free capacity.', 'shortages'),
+  'neighbour-rule': code(
+    'A required rule in `neighbours` excludes the node. `job` is the job that has the rule.',
+    'job',
+    'attribute',
+  ),
   'constraint-unmet': code(
     'The node does not meet a constraint.',
     'attribute',

@@ -3,6 +3,7 @@
 import type { Config } from '../base/config.ts'
 import type { Job } from '../placement/job/job.ts'
 import { isStrict } from '../placement/job/strict.ts'
+import { isReadByOthers } from '../placement/neighbours/relations.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { AllocationBody } from '../records/allocation.ts'
 import { hasAlertCheck } from '../records/job/check.ts'
@@ -26,7 +27,8 @@ export function concernsPolicy(key: string): boolean {
   return name.startsWith(servicePrefix) || name.startsWith(instancePrefix)
 }
 
-export function canShardJob({ id, spec }: Job, placement: Placement, config: Config): boolean {
+export function canShardJob(job: Job, placement: Placement, config: Config): boolean {
+  const { id, spec } = job
   // A finished batch slot, a lease and the use of a volume must outlive all holders.
   if (spec.type !== 'service' || isStrict(spec) || spec.volumes?.length) return false
   // The host of an instance that is removed waits for the higher ones.
@@ -41,6 +43,7 @@ export function canShardJob({ id, spec }: Job, placement: Placement, config: Con
     return false
   // Every node opens ports and writes firewall rules for these instances, before a client asks for them.
   if (spec.slotAddresses || placement.inventory.written.servicesOf(id).length > 0) return false
+  if (isReadByOthers(job, placement.inventory)) return false
   const [dependent] = placement.inventory.dependentsOf(id)
   return dependent === undefined && placement.steward.scarcity.rules.quotasOf(id).length === 0
 }

@@ -2,6 +2,7 @@
  * Keeps the allocations of a job on a few holders instead of all nodes. See docs/internals/scaling.md. Its parts are
  * made when the first record about shards arrives, so a cluster that never had them pays nothing.
  */
+
 import type { Config } from '../base/config.ts'
 import { earliest } from '../base/deadline.ts'
 import type { JobId, MemberId, Millis } from '../base/id.ts'
@@ -10,6 +11,7 @@ import { SparseSet } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
 import type { Knowledge, ShardsView } from '../contract/shards.ts'
 import type { Job } from '../placement/job/job.ts'
+import { relationsOf } from '../placement/neighbours/relations.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { ShardFacts } from '../placement/state/context.ts'
 import type { InventoryChange } from '../placement/state/inventory-change.ts'
@@ -295,13 +297,18 @@ export class Shards implements ShardFacts {
     else parts?.exchange.onListChanged(firstIdOf(key), now)
   }
 
-  /** Whether a job on this node has changed, or one that waits for it. */
+  /** Whether a job on this node has changed, or one that waits for it or is its neighbour. */
   #concernsOwnJob({ jobs, before }: InventoryChange): boolean {
     const { inventory, host } = this.#init.placement
     return jobs.some((id) => {
-      const specs = [before.jobs.get(id), inventory.job(id)].flatMap((job) => job?.spec ?? [])
+      const versions = [before.jobs.get(id), inventory.job(id)].flatMap((job) => job ?? [])
+      const specs = versions.map(({ spec }) => spec)
       if (specs[0] === specs[1]) return false
-      return [id, ...specs.flatMap(awaitedBy)].some((job) => host.allocations.roster.hasJob(job))
+      const relations = versions.flatMap((job) => relationsOf(job, inventory))
+      const neighbours = relations.flatMap(({ others }) => others.map((other) => other.id))
+      return [id, ...specs.flatMap(awaitedBy), ...neighbours].some((job) =>
+        host.allocations.roster.hasJob(job),
+      )
     })
   }
 }

@@ -16,6 +16,7 @@ import type { Machine } from '../machine/machine.ts'
 import { holderOf } from '../machine/readers.ts'
 import type { Tunnels } from '../machine/tunnels.ts'
 import type { Simulator } from '../simulator/simulator.ts'
+import { rivalOn } from './neighbours.ts'
 import { measures, type Taken, useOfFolder, useOfSlot } from './quotas.ts'
 
 /** A quarantine that ends within this time is waited for. */
@@ -45,11 +46,14 @@ export class Waiting {
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true
     if (isSplit(job, slot, witness) || isRolledBack(job, slot, witness)) return true
     const all = holders.length > 0 ? holders : this.#simulator.up()
+    const view = witness.core.view()
+    const isExcluded = (machine: Machine): boolean =>
+      rivalOn(machine, { job: id, slot }, (each) => view.specs(each)?.spec) !== undefined
     const machines = all.filter(
       (machine) => !this.#lacksMesh(machine, job) && !hasFullShare(machine),
     )
-    if (!this.#mayBeFull) return machines.length === 0
-    const isFull = !machines.some((machine) => hasRoom(machine, job))
+    if (!this.#mayBeFull) return machines.every(isExcluded)
+    const isFull = !machines.some((machine) => hasRoom(machine, job) && !isExcluded(machine))
     this.wasFull ||= isFull
     return isFull
   }

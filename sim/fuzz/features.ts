@@ -156,6 +156,17 @@ export function handoffs(dice: Dice): object[] {
   return oneOf(dice, scaled, withVolumes, changing(dice, 'handoffs', onEachNode, edits))
 }
 
+/** Some jobs avoid each other. Others have only the label, so the rules of the first keep them away. */
+export function neighbours(dice: Dice): object[] {
+  const labels = { group: 'apart' }
+  const rules = [{ keep: 'apart', labels }]
+  const size = { count: '1..2', cpu: '20..80' }
+  return [
+    ...changing(dice, 'avoiding', { ...size, fields: { labels, neighbours: rules } }),
+    ...changing(dice, 'avoided', { ...size, fields: { labels } }),
+  ]
+}
+
 export const features = {
   services: (dice) => ({
     workload: [

@@ -15,6 +15,7 @@ import {
   handoffs,
   heldUpdates,
   machineCpu,
+  neighbours,
   type Part,
   sharedVolumes,
 } from './features.ts'
@@ -110,6 +111,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
             ...drawHolds(seed, members),
             ...drawSharing(seed, members),
             ...drawHandoffs(seed, members),
+            ...drawNeighbours(seed, members),
           ]),
       ...drawRouting(seed),
     ],
@@ -183,6 +185,12 @@ function drawHolds(seed: number, members: number): object[] {
 function drawSharing(seed: number, members: number): object[] {
   const random = new Random(seed ^ 0x73686172)
   return random.chance(1, 6) ? sharedVolumes({ random, members, folder: () => ({}) }) : []
+}
+
+/** One run in eight also has anti-affinity between jobs, by its own random numbers. */
+function drawNeighbours(seed: number, members: number): object[] {
+  const random = new Random(seed ^ 0x6e656967)
+  return random.chance(1, 8) ? neighbours({ random, members, folder: () => ({}) }) : []
 }
 
 /** One run in eight also has services with a `handoff` command, by its own random numbers. */

@@ -46,6 +46,7 @@ export function simulatedNode({
     mergesAggregates: true,
     forwards: true,
     holdsShards: true,
+    hasNeighbours: true,
     coordinates: true,
     trims: true,
     hasCausalContext: true,

@@ -23,6 +23,7 @@ import { lostWrites } from '../checker/durability.ts'
 import { HandoffChecker } from '../checker/handoffs.ts'
 import { MeshChecker } from '../checker/mesh.ts'
 import { MinHealthyChecker } from '../checker/min-healthy.ts'
+import { NeighbourChecker } from '../checker/neighbours.ts'
 import { QuotaChecker } from '../checker/quotas.ts'
 import { ReturnChecker } from '../checker/returns.ts'
 import { RoutingChecker } from '../checker/routing.ts'
@@ -149,6 +150,8 @@ export class Run {
       simulator.taskWatchers.push(new ConversionChecker(violations))
     if (workload.some((load) => 'handoff' in load))
       simulator.taskWatchers.push(new HandoffChecker(simulator, violations))
+    if (workload.some((load) => 'fields' in load && Object(load.fields).neighbours))
+      simulator.taskWatchers.push(new NeighbourChecker(simulator, violations))
   }
 
   /** Runs the scenario and yields after each step. */

@@ -39,6 +39,14 @@ export interface SlotRequirements {
   readonly gpuKinds: readonly GpuKind[]
   /** Undefined if the network of any node will do. */
   readonly network?: NetworkNeeds | undefined
+  /** Undefined if no rule of `neighbours` concerns the job. */
+  readonly neighbours?: NeighbourNeeds | undefined
+}
+
+export interface NeighbourNeeds {
+  refusalOf(member: MemberId, own: Occupancy): Reason | undefined
+  /** The weights of the preferences that the member does not meet. */
+  penaltyOf(member: MemberId, own: Occupancy): number
 }
 
 export interface Candidate {
@@ -120,6 +128,7 @@ export function requirementsOf(
   groups: SlotRequirements['groups'] = noGroups,
   gpuKinds: SlotRequirements['gpuKinds'] = [],
   network?: NetworkNeeds,
+  neighbours?: NeighbourNeeds,
 ): SlotRequirements {
   const runtimes: Runtime[] = []
   if (spec.tasks.some((task) => task.process !== undefined)) runtimes.push('process')
@@ -132,6 +141,7 @@ export function requirementsOf(
     groups,
     gpuKinds,
     network,
+    neighbours,
   }
 }
 
@@ -150,6 +160,7 @@ export function refusalOf(
       : brokenBy(requirements, candidate, occupancy)
   return (
     broken ??
+    requirements.neighbours?.refusalOf(candidate.member, occupancy) ??
     forbiddenBy(candidate.node?.policy, requirements.wishes) ??
     requirements.network?.refusalOf(candidate.member) ??
     shortage(requirements.need, candidate.free) ??

@@ -33,6 +33,7 @@ export class Occupancy {
   constructor(spec: JobSpec, nodeOf: NodeOf) {
     this.#nodeOf = nodeOf
     for (const { attribute } of spec.spread) this.#byValue.set(attribute, new SparseMap())
+    for (const { attribute } of spec.neighbours ?? []) this.#byValue.set(attribute, new SparseMap())
     for (const constraint of spec.constraints)
       if (countsSlots(constraint)) this.#byValue.set(constraint.attribute, new SparseMap())
   }

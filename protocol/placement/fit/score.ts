@@ -119,13 +119,14 @@ function leftover(amount: number, capacity: number): number {
   return capacity === 0 ? 0 : mulDiv(Math.max(0, amount), one, capacity)
 }
 
+/** The part of the score that depends on where other instances are. */
 export function spreadOf(
-  { spec }: SlotRequirements,
+  { spec, neighbours }: SlotRequirements,
   { member, node }: Pick<Candidate, 'member' | 'node'>,
   occupancy: Occupancy,
 ): number {
   if (node === undefined) return 0
-  let sum = 0
+  let sum = sameNode * (neighbours?.penaltyOf(member, occupancy) ?? 0)
   for (const { attribute } of spec.spread) {
     const value = attributeOf(attribute, member, node)
     // A node without the attribute belongs to no group. It is taken only if no group has room.

@@ -62,6 +62,7 @@ export interface OwnState {
   missingDocument(version: JobVersion): Reason | undefined
   /** Returns why the version may not begin here, if it is quarantined. */
   quarantineOf(job: JobId, version: JobVersion, now: Millis): Reason | undefined
+  refusalOfNeighbours(spec: JobSpec, slot: Pick<WantedSlot, 'job' | 'slot'>): Reason | undefined
   readonly volumes: Pick<OwnVolumes, 'refusal' | 'heldBy' | 'portsOf'>
   readonly addresses: Pick<OwnAddresses, 'refusal'>
   readonly reservations: Pick<Reservations, 'refusal' | 'portsFor'>
@@ -142,6 +143,7 @@ export function refusalToBegin(
     own.quarantineOf(slot.job, version, now) ??
     volumes.refusal(spec, slot, now) ??
     own.reservations.refusal(spec) ??
+    own.refusalOfNeighbours(spec, slot) ??
     refusalOfSpec(spec, withVolumes, now) ??
     own.addresses.refusal(spec) ??
     refusalOfPorts(Object.values(stable), ports) ??

@@ -5,6 +5,7 @@
  *
  * Invariant: no task is started before `tasks-observed` has told which tasks run already.
  */
+
 import type { Config } from '../../base/config.ts'
 import { Deadlines, earliest } from '../../base/deadline.ts'
 import { type AllocationId, type MemberId, type Millis, millisOf } from '../../base/id.ts'
@@ -20,6 +21,7 @@ import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { missingDocument } from '../job/documents.ts'
 import { securityViolation } from '../job/security-level.ts'
+import { refusalOfNeighbours } from '../neighbours/host-rules.ts'
 import type { Availability } from '../state/availability.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
@@ -309,6 +311,13 @@ export class Host {
         const job = this.#inventory.job(id)
         return job?.specHash === specHash ? this.#quarantines.refusalOfHost(job, now) : undefined
       },
+      refusalOfNeighbours: (spec, slot) =>
+        refusalOfNeighbours(spec, slot, {
+          member: self,
+          node: this.#node,
+          jobs: this.#inventory,
+          runners: roster.runners(),
+        }),
       volumes,
       addresses,
     }

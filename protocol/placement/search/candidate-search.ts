@@ -145,11 +145,19 @@ export class CandidateSearch {
 }
 
 /** The rows can judge a slot if no constraint, affinity or network matters, and the usual policy allows it. */
-function hasOnlyNeeds({ spec, need, gpuKinds, wishes, network }: SlotRequirements): boolean {
+function hasOnlyNeeds({
+  spec,
+  need,
+  gpuKinds,
+  wishes,
+  network,
+  neighbours,
+}: SlotRequirements): boolean {
   const { constraints, spread, affinities } = spec
   const others = constraints.length + spread.length + affinities.length + gpuKinds.length
   return (
     others === 0 &&
+    neighbours === undefined &&
     !(network?.hasPorts || network?.isUnderPolicy || network?.isRequiredByNodes()) &&
     need.devices === undefined &&
     !hasKeptVolumes(spec) &&

@@ -30,6 +30,7 @@ import { countsSlots, Occupancy } from '../fit/occupancy.ts'
 import { penaltyOf, scoreOf } from '../fit/score.ts'
 import type { Job } from '../job/job.ts'
 import { leavesVolumes } from '../job/strict.ts'
+import { neighbourhoodOf } from '../neighbours/neighbourhood.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { MemberStatus } from '../state/member-status.ts'
@@ -83,6 +84,7 @@ export class SlotSearch {
       groupsOf(job.spec, () => nodesOf(init)),
       inventory.gpuKinds(),
       inventory.networking.needsOf(job.spec),
+      neighbourhoodOf(init),
     )
     this.occupancy = new Occupancy(job.spec, (member) => inventory.node(member))
     this.#awaited = this.#homesOfWaiting()

@@ -75,6 +75,7 @@ export class Inventory {
   readonly #committed = new SparseMap<MemberId, Resources>()
   readonly #gpuDemand = new GpuDemand()
   readonly #dependents = new Dependents()
+  #jobsWithNeighbours = 0
 
   constructor(context: PlacementContext, maps: BigMaps = plainMaps) {
     this.#context = context
@@ -113,6 +114,7 @@ export class Inventory {
     for (const [member, drain] of other.#drains) this.#drains.set(member, drain)
     this.#gpuDemand.adopt(other.#gpuDemand)
     this.#dependents.adopt(other.#dependents)
+    this.#jobsWithNeighbours = other.#jobsWithNeighbours
     this.volumes.adopt(other.volumes)
     this.rebalance.adopt(other.rebalance)
     this.mesh.adopt(other.mesh)
@@ -166,6 +168,10 @@ export class Inventory {
   jobIds(prefix = ''): readonly JobId[] {
     this.#jobIds ??= new SortedKeys(this.#jobs)
     return this.#jobIds.list(prefix)
+  }
+
+  get hasNeighbourRules(): boolean {
+    return this.#jobsWithNeighbours > 0
   }
 
   get jobCount(): number {
@@ -323,6 +329,8 @@ export class Inventory {
     this.#jobIndexes.note(id, job)
     this.#gpuDemand.note(id, job)
     this.#dependents.note(id, held?.spec, job?.spec)
+    if (held?.spec.neighbours) this.#jobsWithNeighbours--
+    if (job?.spec.neighbours) this.#jobsWithNeighbours++
     if (!touched.jobs.has(id)) touched.jobs.set(id, held)
     if ((held?.schedule ?? job?.schedule) === undefined) return
     const before = { schedule: held?.schedule, run: (run: JobId) => this.#runs.get(run) }

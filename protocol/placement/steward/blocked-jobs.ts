@@ -12,11 +12,10 @@ import { SparseMap } from '../../base/sparse.ts'
 import { folderOf } from '../../records/job/job-id.ts'
 import { hasKeptVolumes, sharedVolumes } from '../../records/job/volume.ts'
 import type { Reason } from '../../records/reasons.ts'
-import { requirementsOf, type SlotRequirements } from '../fit/feasibility.ts'
+import type { SlotRequirements } from '../fit/feasibility.ts'
 import { countsSlots } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
-import type { Networking } from '../state/networking.ts'
 
 interface Shape {
   requirements: SlotRequirements
@@ -46,13 +45,10 @@ export class BlockedJobs {
    * True if the version that the job would fall back to fits on no node, while the current version asks for something
    * else.
    */
-  isFallbackHopeless(job: Job, networking: Pick<Networking, 'needsOf'>): boolean {
+  isFallbackHopeless(job: Job, requirementsOf: (version: Job) => SlotRequirements): boolean {
     const fallback = this.isEmpty ? undefined : fallbackOf(job)
     if (fallback === undefined) return false
-    const shapeOfVersion = (version: Job): string => {
-      const network = networking.needsOf(version.spec)
-      return shapeOf(version, { ...requirementsOf(version.spec), network })
-    }
+    const shapeOfVersion = (version: Job): string => shapeOf(version, requirementsOf(version))
     const shape = shapeOfVersion(fallback)
     return this.refusalOf(shape) !== undefined && shape !== shapeOfVersion(job)
   }
@@ -135,17 +131,21 @@ function insert(jobs: Job[], job: Job): void {
 /** Returns a name for what a slot of the job requires. */
 export function shapeOf(
   { id, spec }: Job,
-  { need, runtimes, wishes, network }: SlotRequirements,
+  { need, runtimes, wishes, network, neighbours }: SlotRequirements,
 ): string {
   // Such constraints depend on the job's other slots, and volumes on the slot, so no other job has that shape.
   const isOwn =
-    spec.constraints.some(countsSlots) || hasKeptVolumes(spec) || sharedVolumes(spec).length > 0
+    neighbours !== undefined ||
+    spec.constraints.some(countsSlots) ||
+    hasKeptVolumes(spec) ||
+    sharedVolumes(spec).length > 0
   const rules = spec.constraints.map((each) => [each.attribute, each.operator, each.value ?? ''])
   return JSON.stringify([
     [need.cpu, need.memory, need.disk, need.gpu, need.devices],
     runtimes,
     rules,
     wishes,
+    neighbours && [spec.neighbours, spec.labels],
     network && [network.hasPorts, network.isUnderPolicy, network.unenforceable],
     // These decide whose room the job can take.
     [isOwn ? id : folderOf(id), spec.priority, spec.preempt],

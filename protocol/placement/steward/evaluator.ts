@@ -15,6 +15,7 @@ import { reasonFields } from '../../records/cause.ts'
 import { keysOfJob, kinds } from '../../records/kinds.ts'
 import type { WriteClass } from '../../records/write-class.ts'
 import { Autoscaler } from '../autoscale/autoscaler.ts'
+import { requirementsOf } from '../fit/feasibility.ts'
 import { triesOf } from '../job/batch.ts'
 import { endIsNotedAt, endOfBatch, keptUntil } from '../job/batch-end.ts'
 import { type AwaitedJob, awaitedJob, type OtherJobs, skippedBecause } from '../job/dependencies.ts'
@@ -26,6 +27,7 @@ import type { Job } from '../job/job.ts'
 import { fallbackOf, provenBody, releaseOf } from '../job/proven-version.ts'
 import { securityViolation } from '../job/security-level.ts'
 import { settingsSetSince } from '../job/settings.ts'
+import { neighbourhoodOf } from '../neighbours/neighbourhood.ts'
 import { limitPlan, reviewMs } from '../quarantine/gate.ts'
 import { blockingOf, clear, reasonOf } from '../quarantine/rules.ts'
 import type { IsolationWait } from '../state/isolation.ts'
@@ -432,7 +434,11 @@ export class Evaluator {
       end: endOfBatch(job, (time) => now >= context.toNow(time)),
       hasUsedVolumes: inventory.volumes.areUsed(job.id),
       isWaiting: this.#init.blocked.has(job.id),
-      isFallbackHopeless: this.#init.blocked.isFallbackHopeless(job, inventory.networking),
+      isFallbackHopeless: this.#init.blocked.isFallbackHopeless(job, (version) => ({
+        ...requirementsOf(version.spec),
+        network: inventory.networking.needsOf(version.spec),
+        neighbours: neighbourhoodOf({ job: version, inventory, context, now }),
+      })),
       isFallbackBarred: (slot) =>
         this.#init.slotPlacer.isFallbackBarred(slot, {
           job,

@@ -28,6 +28,7 @@ import type { Reason } from '../../records/reasons.ts'
 import { Scarcity } from '../contention/scarcity.ts'
 import type { SlotRequirements } from '../fit/feasibility.ts'
 import type { Job } from '../job/job.ts'
+import { awaitsNeighbours } from '../neighbours/turn.ts'
 import { workOn } from '../state/blame.ts'
 import type { InventoryChange } from '../state/inventory.ts'
 import { Absences } from '../state/member-status.ts'
@@ -52,6 +53,7 @@ const noReason: Reason = { code: 'unknown', message: 'no reason given' }
 const pacedRetryMs = 100
 /** A steward that lacks records of a job looks again after this time, or when one arrives. */
 const incompleteRetryMs = 1000
+const neighboursRetryMs = 200
 
 export class Steward {
   readonly #init: StewardInit
@@ -196,6 +198,7 @@ export class Steward {
 
   #heldUntil(job: Job, now: Millis): Millis | undefined {
     if (this.#lacksRecords(job, now)) return now + incompleteRetryMs
+    if (awaitsNeighbours(job, this.#init, now)) return now + neighboursRetryMs
     return this.#holdOff.until(job, now) ?? this.#init.isolation.ofJob(job, now)?.reviewAt
   }
 

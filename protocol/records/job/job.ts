@@ -30,6 +30,7 @@ import { duration } from './duration.ts'
 import { checkHandoff } from './handoff.ts'
 import type { Images } from './images.ts'
 import { jobIdSchema } from './job-id.ts'
+import { neighbourRuleSchema } from './neighbours.ts'
 import { networkRulesSchema } from './network.ts'
 import { type Parameters, parametersSchema, runSchema } from './parameters.ts'
 import { part } from './part.ts'
@@ -145,6 +146,11 @@ export const jobSchema = refine(
       withDefault(list(affinitySchema, 16), []),
       [{ attribute: 'label.disk', value: 'ssd' }],
     ),
+    neighbours: described(
+      'Affinity and anti-affinity to other jobs. They apply when an instance is placed, and move none that runs.',
+      optional(list(neighbourRuleSchema, 16, 1)),
+      [{ keep: 'apart', labels: { cluster: 'orders' } }],
+    ),
     restart: described('The restart policy for failed tasks.', omittable(restartSchema), {
       attempts: 0,
     }),
@@ -224,7 +230,7 @@ export const jobSchema = refine(
       complain(join(path, 'batch'), 'is only for a job with type: batch')
     if (job.parameters !== undefined && job.type !== 'batch')
       complain(join(path, 'parameters'), 'is only for a job with type: batch')
-    for (const field of ['needs', 'after'] as const)
+    for (const field of ['needs', 'after', 'neighbours'] as const)
       if (job[field] !== undefined && job.type === 'system')
         complain(join(path, field), 'is not for a system job, which each node starts by itself')
     if (job.slotAddresses && job.type !== 'service')

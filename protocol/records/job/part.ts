@@ -87,6 +87,10 @@ const advice: readonly (readonly [fields: string, instead: string])[] = [
     'write constraints, as in { attribute: label.zone, operator: =, value: a }',
   ],
   ['affinity', 'write affinities'],
+  [
+    'podAffinity podAntiAffinity antiAffinity',
+    'write neighbours: [{ keep: apart, labels: { app: db } }]',
+  ],
   ['service', 'write services: [{ name: web, port: http }]'],
   ['task containers group groups TaskGroups', 'write tasks: a job has them directly'],
   [

@@ -204,6 +204,7 @@ function nodeNamed(name: string): NodeBody {
     coordinates: true,
     trims: true,
     holdsShards: true,
+    hasNeighbours: true,
     hasCausalContext: true,
   }
 }
