@@ -98,11 +98,13 @@ export class State {
     return this.once(`node ${member}`, () => this.view.node(member)?.body)
   }
 
-  /** Returns the name of a node that is there, and whose agent lacks `hasInstanceControls`. */
-  olderNode(): string | undefined {
+  /** Returns the name of a node that is there, and whose agent lacks the feature. */
+  olderNode(
+    feature: 'hasInstanceControls' | 'hasNeighbours' = 'hasInstanceControls',
+  ): string | undefined {
     const isOlder = ({ state, body }: NodeBrief) =>
-      isPresent(state) && body !== undefined && !body.hasInstanceControls
-    return this.once('older node', () => this.view.nodeBriefs().find(isOlder)?.body?.name)
+      isPresent(state) && body !== undefined && !body[feature]
+    return this.once(`without ${feature}`, () => this.view.nodeBriefs().find(isOlder)?.body?.name)
   }
 
   /** When the key was last written or deleted, or 0. */

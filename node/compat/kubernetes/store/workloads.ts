@@ -99,7 +99,7 @@ export function translate(
     revisions,
     mayTake,
     hasMesh: state.view.meshSetting()?.isOn === true,
-    olderNode: () => state.olderNode(),
+    olderNode: (feature) => state.olderNode(feature),
     volumesOf: (id) => state.view.specs(id)?.spec.volumes,
     isIdle: (id) => isIdle(state.view.job(id)),
   })

@@ -5,7 +5,7 @@ import type { Conversion, ConvertedJob, Note } from '../../shared/conversion.ts'
 import { isObject, type JsonObject } from '../../shared/json.ts'
 import { readAutoscaler, scaledBy } from './autoscaler.ts'
 import { readClaim } from './claims.ts'
-import { Fields, noRemarks, type Remarks } from './fields.ts'
+import { Fields, type Labels, noRemarks, type Remarks } from './fields.ts'
 import { jobIdOf, workloadKinds } from './names.ts'
 import { nameOf } from './pod.ts'
 import { checkService } from './services.ts'
@@ -18,7 +18,12 @@ export function convertManifest(documents: readonly unknown[]): Conversion {
     isObject(each) && Array.isArray(each.items) ? each.items : (each ?? []),
   )
   const objects = all.filter(isObject).filter(({ kind }) => typeof kind === 'string')
-  const jobs = objects.filter(isWorkload).map((each) => convertWorkload(each, objects))
+  const converted = objects.filter(isWorkload).map((each) => convertWorkload(each, objects))
+  const needsLabels = converted.some(({ job }) => job.neighbours !== undefined)
+  const jobs = converted.map(({ job, notes, labels }) => ({
+    job: needsLabels ? { ...job, labels } : job,
+    notes,
+  }))
   const others = objects.filter((each) => !isWorkload(each))
   const notes = others.flatMap((each) => notesOf(remarksOn(each, jobs), each))
   if (objects.length < all.length)
@@ -40,14 +45,17 @@ function namespaceOf(object: JsonObject): string {
   return new Fields(object).child('metadata').text('namespace') ?? 'default'
 }
 
-function convertWorkload(workload: JsonObject, all: readonly JsonObject[]): ConvertedJob {
+function convertWorkload(
+  workload: JsonObject,
+  all: readonly JsonObject[],
+): ConvertedJob & { readonly labels: Labels } {
   const objects = all.filter(
     (each) =>
       each.kind === 'PersistentVolume' ||
       each.kind === 'PriorityClass' ||
       namespaceOf(each) === namespaceOf(workload),
   )
-  const { draft, isPaused, ...remarks } = translateWorkload(workload, { objects })
+  const { draft, labels, isPaused, ...remarks } = translateWorkload(workload, { objects })
   if (isPaused)
     remarks.warnings.push({
       path: workload.kind === 'CronJob' ? 'spec.suspend' : 'spec.paused',
@@ -56,7 +64,7 @@ function convertWorkload(workload: JsonObject, all: readonly JsonObject[]): Conv
   const scaler = objects.find((each) => each.kind === autoscalerKind && scaledBy(each) === draft.id)
   const requested = remarks.job ? slotResources(remarks.job) : noResources
   const scaled = scaler && { autoscale: readAutoscaler(scaler, requested).policy }
-  return { job: { ...draft, ...scaled }, notes: notesOf(remarks, workload) }
+  return { job: { ...draft, ...scaled }, notes: notesOf(remarks, workload), labels }
 }
 
 function notesOf({ warnings, refusals }: Remarks, object: JsonObject): Note[] {

@@ -1,7 +1,6 @@
 /** Makes a native network policy of a NetworkPolicy. What would allow more than Kubernetes does is refused. */
 import { isIPv6 } from 'node:net'
 import { check } from '../../../../protocol/base/schema.ts'
-import { requirementsOf } from '../../../../protocol/network-policy/labels.ts'
 import type {
   Peer,
   PortRange,
@@ -14,6 +13,7 @@ import {
 } from '../../../../protocol/records/network-policy.ts'
 import type { JsonObject } from '../../shared/json.ts'
 import { Fields, noRemarks, type Remarks } from './fields.ts'
+import { readSelector, unknownLabel } from './selector.ts'
 
 export interface ReadPolicy extends Remarks {
   /** Undefined if there are refusals. */
@@ -85,26 +85,10 @@ function readPort(range: Fields): PortRange[] {
   ]
 }
 
-/** Kubernetes adds these to pods, or they are reserved. The job of a workload does not have them. */
-const unknownLabel =
-  /^(package|(apps|batch|statefulset)\.kubernetes\.io\/)|^(pod-template-(hash|generation)|controller-(revision-hash|uid)|job-name)$/
-
 function readPodSelector(selector: Fields): Requirement[] {
   const requirements = readSelector(selector)
   const unknown = requirements.find(({ key }) => unknownLabel.test(key))
   if (unknown !== undefined)
     selector.refuse('', `cannot select by ${unknown.key}: use another label of the pod template`)
   return requirements
-}
-
-const operators = { In: 'in', NotIn: 'not-in', Exists: 'exists', DoesNotExist: 'absent' } as const
-
-function readSelector(selector: Fields): Requirement[] {
-  const expressions = selector.list('matchExpressions').map((each): Requirement => {
-    each.required('operator')
-    const operator = operators[each.oneOf('operator', 'In', 'NotIn', 'Exists', 'DoesNotExist')]
-    const values = each.texts('values')
-    return { key: each.required('key'), operator, ...(values.length > 0 && { values }) }
-  })
-  return [...requirementsOf(selector.labels('matchLabels')), ...expressions]
 }

@@ -21,7 +21,7 @@ export interface Surroundings {
   /** The mesh is on, so each pod has its own address. */
   readonly hasMesh?: boolean
   /** Returns the name of a node whose agent could not read a job with a newer field. */
-  readonly olderNode?: () => string | undefined
+  readonly olderNode?: (feature?: 'hasNeighbours') => string | undefined
   /** What the workload was last translated to. */
   readonly previous?: JobSpec | undefined
   /** The templates that it has had. Their pods may still run, and Services may select them by other labels. */

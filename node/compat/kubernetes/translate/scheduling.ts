@@ -1,30 +1,17 @@
 /** Reads on which nodes the pods of a workload may run, which they prefer, and how urgent they are. */
+
 import type { Constraint } from '../../../../protocol/records/job/constraint.ts'
 import type { Requirement as LabelRequirement } from '../objects/selectors.ts'
 import { type JobDraft, unlessEmpty } from './draft.ts'
 import type { Fields } from './fields.ts'
-import { nameOf, objectsOf, type Pod, selects } from './pod.ts'
-
-const required = 'requiredDuringSchedulingIgnoredDuringExecution'
-const preferred = 'preferredDuringSchedulingIgnoredDuringExecution'
-
-const attributes = new Map([
-  ['kubernetes.io/hostname', 'node.name'],
-  ['metadata.name', 'node.name'],
-  ['topology.kubernetes.io/zone', 'label.zone'],
-  ['failure-domain.beta.kubernetes.io/zone', 'label.zone'],
-  ['topology.kubernetes.io/region', 'label.region'],
-  ['node.kubernetes.io/instance-type', 'label.machine-type'],
-])
-
-function attributeOf(key: string): string {
-  return attributes.get(key) ?? `label.${key}`
-}
+import { nameOf, objectsOf, type Pod } from './pod.ts'
+import { readPodAffinity } from './pod-affinity.ts'
+import { attributeOf, preferred, required } from './topology.ts'
 
 export function readScheduling(pod: Pod): JobDraft {
   const { spec } = pod
   const [affinity, node] = [spec.child('affinity'), spec.text('nodeName')]
-  const apart = readAntiAffinity(affinity.child('podAntiAffinity'), pod)
+  const { unique, spread, neighbours } = readPodAffinity(pod)
   const constraints = [
     ...(node === undefined
       ? []
@@ -35,21 +22,13 @@ export function readScheduling(pod: Pod): JobDraft {
       ),
     ),
     ...readTerms(affinity.child('nodeAffinity').child(required)),
-    ...apart.unique.map((attribute) => ({ attribute, operator: 'unique' }) as const),
+    ...unique.map((attribute) => ({ attribute, operator: 'unique' }) as const),
   ]
-  const near = affinity.child('podAffinity')
-  near.forbid(
-    required,
-    'pod affinity is not supported; put the containers into one pod, or give both the same nodeSelector',
-  )
-  near.ignore(preferred, 'pod affinity is not supported')
-  const spread = [...new Set([...apart.spread, ...readSpread(pod)])].map((attribute) => ({
-    attribute,
-  }))
   const affinities = affinity.child('nodeAffinity').list(preferred).flatMap(readPreference)
   return {
     constraints: unlessEmpty(constraints),
-    spread: unlessEmpty(spread),
+    spread: unlessEmpty(spread.map((attribute) => ({ attribute }))),
+    neighbours: unlessEmpty(neighbours),
     affinities: unlessEmpty(affinities),
   }
 }
@@ -122,37 +101,6 @@ function readPreference(preference: Fields): NonNullable<JobDraft['affinities']>
     value,
     weight: sign * weight,
   }))
-}
-
-/** Returns the attributes of which no two pods may have the same, and those of which they should not. */
-function readAntiAffinity(apart: Fields, pod: Pod): { unique: string[]; spread: string[] } {
-  const weighted = apart.list(preferred).map((each) => {
-    each.accept('weight')
-    return each.child('podAffinityTerm')
-  })
-  const own = (term: Fields) => ownTopology(term, pod)
-  return { unique: apart.list(required).flatMap(own), spread: weighted.flatMap(own) }
-}
-
-function ownTopology(term: Fields, { labels }: Pod): string[] {
-  term.accept('namespaces', 'namespaceSelector', 'matchLabelKeys')
-  if (selects(term.child('labelSelector'), labels))
-    return [attributeOf(term.required('topologyKey'))]
-  return (
-    term.warn('', 'is ignored: pods are kept apart only from those of their own workload') ?? []
-  )
-}
-
-function readSpread(pod: Pod): string[] {
-  return pod.spec.list('topologySpreadConstraints').flatMap((each) => {
-    each.accept('maxSkew', 'nodeAffinityPolicy', 'nodeTaintsPolicy')
-    if (each.text('whenUnsatisfiable') === 'DoNotSchedule')
-      each.warn(
-        'whenUnsatisfiable',
-        'is treated as ScheduleAnyway: pods are spread evenly as far as capacity allows',
-      )
-    return ownTopology(each, pod)
-  })
 }
 
 const builtInClasses = new Map([

@@ -1,4 +1,5 @@
 /** Makes one job of a workload of Kubernetes. docs/compatibility/kubernetes.md has each field. */
+
 import { check, type Issue } from '../../../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
@@ -15,6 +16,7 @@ import { PodPorts } from './ports.ts'
 import { readRollout } from './rollout.ts'
 import { readPriority, readScheduling } from './scheduling.ts'
 import { checkProfileAnnotations } from './security.ts'
+import { unknownLabel } from './selector.ts'
 import { servicesOf } from './services.ts'
 import { readVolumes, volumesOfJob } from './volumes.ts'
 
@@ -25,6 +27,8 @@ export interface Translation extends Remarks {
   readonly job: JobSpec | undefined
   /** The same without its defaults, and also if there are refusals. */
   readonly draft: JobDraft
+  /** The labels of its pod template, by which `neighbours` select. */
+  readonly labels: Labels
   /** Whether its roll-out, or its schedule, is to stand still. That is a command, and no field of a job. */
   readonly isPaused: boolean
 }
@@ -44,7 +48,10 @@ export function translateWorkload(workload: JsonObject, around: Surroundings): T
   const pod = podOf(shape, names, around)
   const draft = { id: jobIdOf(kind, names.namespace, names.name), ...shape.job, ...readPod(pod) }
   object.child('spec').finish()
-  const told = { ...remarks, draft, isPaused: shape.isPaused ?? false }
+  const labels = Object.fromEntries(
+    Object.entries(pod.labels).filter(([key]) => !unknownLabel.test(key)),
+  )
+  const told = { ...remarks, draft, labels, isPaused: shape.isPaused ?? false }
   if (remarks.refusals.length > 0) return { ...told, job: undefined }
   const checked = check(submittedJobSchema, draft)
   if (checked.ok) return { ...told, job: checked.value }
