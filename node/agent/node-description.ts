@@ -85,6 +85,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
   const [devices, { real }] = [countsOf(settings.offer), cpuOf(settings)]
   const { conditions } = offer
   const commit = ownCommit()
+  const ingress = (settings.ingress?.http ?? settings.ingress?.https)?.host
   return {
     name: settings.name,
     addresses: reachable(offer.addresses, host),
@@ -119,6 +120,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     host,
     ...(bind !== host && { bindHost: bind }),
     ...(servesOthers(settings.api, offer.machine) && { apiPort: settings.api.port }),
+    ...(ingress && { ingressHost: isWildcard(ingress) || ingress === bind ? host : ingress }),
     platform: `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`,
     ...offer.services,
     ...(settings.mesh && { requiresMesh: true }),

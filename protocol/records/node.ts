@@ -110,6 +110,8 @@ export interface NodeBody {
   readonly version: string
   /** The commit that its agent was built from, for people. Left out if it is not known, and by older agents. */
   readonly commit?: string | undefined
+  /** Where clients reach its ingress. Left out without one, and by older agents. */
+  readonly ingressHost?: string | undefined
   /** As images name it, such as `linux/amd64`. Older agents leave it out. */
   readonly platform?: string | undefined
   /** This is left out if the agent cannot replace itself with another version. */
@@ -183,6 +185,7 @@ export const nodeSchema: Schema<NodeBody> = object(
     usesMeshInShards: optional(boolean()),
     version: text({ max: 256 }),
     commit: optional(text({ max: 64 })),
+    ingressHost: optional(text({ max: 256 })),
     platform: optional(text({ max: 64 })),
     installation: optional(installationSchema),
     clockAheadMs: optional(integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),

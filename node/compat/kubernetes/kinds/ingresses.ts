@@ -1,4 +1,6 @@
 /** Ingress objects. They are only stored here, and each agent with an ingress reads its routes from them. */
+import { isIP } from 'node:net'
+import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { placeOf, stampIn, takenText } from '../../../../protocol/routing/claims.ts'
 import { ownersOf } from '../../../features/ingress/table/build.ts'
 import { isOffer } from '../../../features/ingress/table/offer.ts'
@@ -6,16 +8,21 @@ import { readOffers } from '../../../features/ingress/table/read.ts'
 import { type Fields, type KubeObject, namedBy } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
 import { documentOf } from '../store/documents.ts'
-import { ingressesIn } from '../store/ingresses.ts'
+import { ingressesIn, isOfOtherController } from '../store/ingresses.ts'
 import type { State } from '../store/state.ts'
 import { type Plan, sentenceOf } from '../store/submit.ts'
 import { readIngress } from '../translate/ingress.ts'
 import { folderOf } from '../translate/names.ts'
 import { age, listed } from './columns.ts'
-import { type Resource, storedKind } from './resource.ts'
+import { type Held, type Resource, storedKind, withStatus } from './resource.ts'
+
+const stored = storedKind('networking.k8s.io/v1', 'Ingress', 'ingresses')
+const addressesMax = 16
 
 export const ingresses: Resource = {
-  ...storedKind('networking.k8s.io/v1', 'Ingress', 'ingresses'),
+  ...stored,
+  objectsAt: (state, stem) =>
+    stored.objectsAt(state, stem).map((held) => withAddresses(state, held)),
   source: 'documents',
   shortNames: ['ing'],
   columns: [
@@ -34,7 +41,26 @@ export const ingresses: Resource = {
   write,
 }
 
+function withAddresses(state: State, held: Held): Held {
+  const ingress = state.once('ingress addresses', () => addressesOf(state))
+  if (ingress.length === 0 || isOfOtherController(state.documents, held.object)) return held
+  return readIngress(held.object).routes.length === 0
+    ? held
+    : withStatus(held, { loadBalancer: { ingress } })
+}
+
+function addressesOf({ view }: State): Fields[] {
+  const hosts = view
+    .nodeBriefs()
+    .flatMap(({ state, body }) => (isPresent(state) && body?.ingressHost) || [])
+  return [...new Set(hosts)]
+    .sort()
+    .slice(0, addressesMax)
+    .map((host) => (isIP(host) ? { ip: host } : { hostname: host }))
+}
+
 function write(state: State, object: KubeObject): Plan {
+  if (isOfOtherController(state.documents, object)) return stored.write(state, object)
   const named = namedBy(object)
   const [document, folder] = [documentOf('ingresses', named), folderOf(named.namespace)]
   const { routes, refusals, leftOut, ignored } = readIngress(object)

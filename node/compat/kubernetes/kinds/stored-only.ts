@@ -1,4 +1,4 @@
-/** The kinds that are kept so that charts install, and that do nothing. Each write is told so. */
+/** The kinds that are only stored. A write is told if Kubernetes would do more with the object. */
 import { volumeProtection } from '../objects/shown-only.ts'
 import type { State } from '../store/state.ts'
 import { terms } from '../store/terms.ts'
@@ -7,7 +7,6 @@ import { type Resource, storedKind } from './resource.ts'
 
 const noVolumes = 'it does nothing: a claim gets a directory on the node of its first pod'
 const onlyPaths = 'only a hostPath of it can be mounted, and each node has its own'
-const noClasses = 'it does nothing: the name of its class alone says whether an Ingress is served'
 const networking = 'networking.k8s.io/v1'
 
 function kept(
@@ -31,7 +30,7 @@ export function isBound(state: State, volume: string): boolean {
 }
 
 export const storedOnly: readonly Resource[] = [
-  kept(networking, 'IngressClass', noClasses, { isGlobal: true }),
+  kept(networking, 'IngressClass', undefined, { isGlobal: true }),
   kept('v1', 'PersistentVolume', onlyPaths, {
     isGlobal: true,
     shortNames: ['pv'],

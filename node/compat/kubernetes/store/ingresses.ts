@@ -1,6 +1,8 @@
 /** The routes of the stored Ingress objects of Kubernetes. A backend is a Service, whichever jobs offer that. */
+
 import type { EndpointView } from '../../../../protocol/contract/service.ts'
 import { folderOf } from '../../../../protocol/records/job/job-id.ts'
+import type { RouteSpec } from '../../../../protocol/records/job/service.ts'
 import { placeOf, stampIn } from '../../../../protocol/routing/claims.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { allEndpointsOf } from '../../../features/discovery/read-table.ts'
@@ -11,9 +13,9 @@ import {
   type Services,
 } from '../../../features/ingress/table/offer.ts'
 import type { OtherOffers, RouteSource } from '../../../features/ingress/table/read.ts'
-import { type Fields, namedBy } from '../objects/object.ts'
-import { readIngress } from '../translate/ingress.ts'
-import { nativeNameOf } from '../translate/names.ts'
+import { type Fields, type KubeObject, namedBy } from '../objects/object.ts'
+import { classOf, type IngressRoute, readIngress } from '../translate/ingress.ts'
+import { jobIdOf, nativeNameOf } from '../translate/names.ts'
 import {
   type Documents,
   documentOf,
@@ -24,6 +26,19 @@ import {
 
 const guarded =
   'another Ingress restricts access to this host in a way that the ingress cannot: change or delete that one'
+
+const ownController = 'starling/ingress'
+const challenges = '/.well-known/acme-challenge/'
+
+/** Whether an IngressClass gives the object to another controller. */
+export function isOfOtherController(documents: Documents, ingress: KubeObject): boolean {
+  const name = classOf(ingress)
+  const found = documents.get(documentOf('ingressclasses', { namespace: '', name }))
+  return (
+    name !== 'starling' &&
+    (found?.content().object.spec?.controller ?? ownController) !== ownController
+  )
+}
 
 export function ingressObjects(backend: Backend): RouteSource {
   return (view) => ingressesIn(documentsOf(backend).read(view))
@@ -45,7 +60,8 @@ function offersOfIngresses(documents: Documents, services: Services): (Offer | R
   const ofAll = <T>(read: (each: Stored) => readonly T[]) =>
     stored.flatMap((each) => {
       try {
-        return damaged.has(each) ? [] : read(each)
+        const isSkipped = damaged.has(each) || isOfOtherController(documents, each.content().object)
+        return isSkipped ? [] : read(each)
       } catch {
         damaged.add(each)
         return []
@@ -101,14 +117,18 @@ function offersOf(
     field: path,
     problem: message,
   }))
-  const offers = routes.map(({ field, route: own, service: name, port }) => {
+  const offers = routes.map((asked) => {
+    const { field, service: name, port } = asked
+    const own = withIssuedSecret(asked, namespace, documents)
     const service = nativeNameOf({ namespace, name })
     const found = services.get(service)
     const { isSticky = false, scaled } = found ?? {}
     const endpoints = found === undefined ? [] : allEndpointsOf(found)
     const written = documents.get(documentOf('services', { namespace, name }))?.content().object
     const place = placeOf(own)
-    const inherits = own.tls === undefined && !allowsHttp && secure.has(`${namespace} ${place}`)
+    // A CA checks its challenge before the host has a certificate.
+    const staysPlain = allowsHttp || own.path?.startsWith(challenges)
+    const inherits = own.tls === undefined && !staysPlain && secure.has(`${namespace} ${place}`)
     const route = inherits ? { ...own, tls: {} } : own
     return {
       ...{ ...origin, field, route, place, service, isSticky },
@@ -118,6 +138,18 @@ function offersOf(
     }
   })
   return [...offers, ...refused]
+}
+
+/** A certificate that an issuer has stored takes precedence over one from the ingress's own ACME client. */
+function withIssuedSecret(
+  { route, secretName: name }: IngressRoute,
+  namespace: string,
+  documents: Documents,
+): RouteSpec {
+  if (!route.tls?.acme || !name || !documents.has(documentOf('secrets', { namespace, name })))
+    return route
+  const { acme: _, ...tls } = route.tls
+  return { ...route, tls: { ...tls, secret: jobIdOf('Secret', namespace, name) } }
 }
 
 /** `spec` is that of the Service. A native job has none, and gives the names of the ports itself. */

@@ -22,7 +22,9 @@ export function readAccess(
   }
   const itemsOf = (list: string | undefined): string[] | undefined =>
     list?.split(',').flatMap((item) => item.trim() || [])
-  const allow = itemsOf(take('allowlist-source-range') ?? take('whitelist-source-range'))
+  const ranges = itemsOf(take('allowlist-source-range') ?? take('whitelist-source-range'))
+  // The solver of cert-manager writes this list, which restricts nothing.
+  const allow = ranges?.includes('0.0.0.0/0') && ranges.includes('::/0') ? undefined : ranges
   const [name, owner = namespace] = given('auth-secret')?.split('/').reverse() ?? []
   const isFile = (given('auth-secret-type') ?? 'auth-file') === 'auth-file'
   const isBasic = given('auth-type') === 'basic' && name && owner === namespace && isFile
@@ -41,5 +43,6 @@ export function readAccess(
       },
     }),
   }
-  return { access: used.length > 0 ? access : undefined, used }
+  const isRestricted = Object.values(access).some((each) => each !== undefined)
+  return { access: isRestricted ? access : undefined, used }
 }

@@ -14,6 +14,8 @@ export interface IngressRoute {
   /** The name of a Service in the same namespace, and the number or the name of its port. */
   readonly service: string
   readonly port: number | string
+  /** The Secret in which an issuer would store the certificate. */
+  readonly secretName?: string | undefined
 }
 
 export interface ReadIngress {
@@ -43,11 +45,16 @@ const stripping = new Map([
   ['/?(.*)', '/$1'],
 ])
 
+export function classOf({ metadata, spec }: KubeObject): string {
+  return (
+    spec?.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? 'starling'
+  )
+}
+
 export const readIngress = remembered((object: KubeObject): ReadIngress => {
   const { metadata, spec = {} } = object
   const nothing = { routes: [], refusals: [], leftOut: [], ignored: [] }
-  const kind =
-    spec.ingressClassName ?? metadata.annotations?.['kubernetes.io/ingress.class'] ?? 'starling'
+  const kind = classOf(object)
   const otherClass = `is ${kind}, so no request is routed: leave it out, or name one of ${servedClasses.join(', ')}`
   if (!servedClasses.includes(kind))
     return { ...nothing, leftOut: [{ path: 'spec.ingressClassName', message: otherClass }] }
@@ -124,7 +131,13 @@ function readPath(
   })
   return typeof route === 'string'
     ? leftOut(route)
-    : { field, route, service: name, port: port.number || port.name }
+    : {
+        field,
+        route,
+        service: name,
+        port: port.number || port.name,
+        secretName: tlsEntryOf(object, host)?.secretName,
+      }
 }
 
 function rewritten(
@@ -140,21 +153,26 @@ function rewritten(
     : { path: path.slice(0, -ending.length) || '/', stripPath: true }
 }
 
+function tlsEntryOf({ spec }: KubeObject, host: string | undefined): Fields | undefined {
+  return spec.tls?.find(
+    ({ hosts = [] }: Fields) =>
+      hosts.length === 0 || hosts.includes(host) || hosts.includes(wildcardOver(host ?? '')),
+  )
+}
+
 function tlsOf(
-  { metadata, spec }: KubeObject,
+  object: KubeObject,
   host: string | undefined,
   { allowHttp, forcesTls, isAcme }: Manner,
 ) {
-  const covers = ({ hosts = [] }: Fields) =>
-    hosts.length === 0 || hosts.includes(host) || hosts.includes(wildcardOver(host ?? ''))
-  const tls = spec.tls?.find(covers)
+  const tls = tlsEntryOf(object, host)
   if (tls === undefined) return forcesTls ? {} : undefined
   const common = { allowHttp: allowHttp || undefined }
   if (isAcme && host !== undefined && !host.startsWith('*')) return { ...common, acme: true }
   return {
     ...common,
     secret: tls.secretName
-      ? jobIdOf('Secret', metadata.namespace ?? 'default', tls.secretName)
+      ? jobIdOf('Secret', object.metadata.namespace ?? 'default', tls.secretName)
       : undefined,
   }
 }

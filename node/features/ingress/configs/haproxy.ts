@@ -19,6 +19,9 @@ import {
   wildcardPattern,
 } from './parts.ts'
 
+/** A line has at most 64 words. */
+const otherChallengesMax = 4
+
 /** What only a HAProxy has that an agent runs. */
 export interface Running {
   readonly socket: string
@@ -138,12 +141,21 @@ function frontOf({ rules, secureHosts }: Routes, running: Running | undefined): 
   const proof = `content-type text/plain lf-string '%[path,field(4,/)].${running?.thumbprint}'`
   const challenge = `{ path -m reg '^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$' }`
   const challenged = running?.thumbprint ? secureHosts.filter(({ isAcme }) => isAcme) : []
+  // The challenge of another ACME client has its own route.
+  const others = rules.filter(({ path }) => /^\/\.well-known\/acme-challenge\/[\w-]+$/.test(path))
+  const exceptOthers = (host: string): string =>
+    others
+      .filter((rule) => rule.host === host)
+      .slice(0, otherChallengesMax)
+      .map(({ path }) => ` !{ path ${path} }`)
+      .join('')
   return [
     'http-request set-var(txn.host) req.fhdr(host),field(1,:),lower,rtrim(.)',
     ...(running?.logs ? ['http-request set-var(txn.path) path,bytes(0,512)'] : []),
     `http-request return status 400 if { path -m sub . % } { path -i -m reg '${dotSegment.source}' }`,
     ...challenged.map(
-      ({ host }) => `http-request return status 200 ${proof} if ${hostIs(host)} ${challenge}`,
+      ({ host }) =>
+        `http-request return status 200 ${proof} if ${hostIs(host)} ${challenge}${exceptOthers(host)}`,
     ),
     ...believed.map((names) => `http-request del-header ${names}`),
     'http-request del-header upgrade unless { req.hdr(upgrade) -i websocket }',

@@ -149,7 +149,9 @@ export class Router implements Surroundings {
   #proofFor(host: string, path: string): string | undefined {
     const thumbprint = this.#thumbprint
     const token = thumbprint && this.#acmeHosts.has(host) && challenge.exec(path)?.[1]
-    return token ? `${token}.${thumbprint}` : undefined
+    // The challenge of another ACME client has its own route.
+    const isOurs = token && !this.#byHost.get(host)?.some((rule) => rule.path === path)
+    return isOurs ? `${token}.${thumbprint}` : undefined
   }
 
   #redirect(exchange: Exchange, host: string): void {

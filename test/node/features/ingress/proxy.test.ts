@@ -343,6 +343,20 @@ proxy('a challenge of ACME is answered only for the hosts that ask for a certifi
   assert.is(seenIn(await ask(http, 'shop.test/.well-known/acme-challenge/token')).name, 'a')
 })
 
+proxy('the challenge of another ACME client goes to its own route', async () => {
+  const path = '/.well-known/acme-challenge/theirs'
+  const solver = {
+    ...rule('c.test', [await serving((_, response) => response.end('solved'))]),
+    path,
+  }
+  router.update(
+    { ...table, rules: [solver], secureHosts: [{ host: 'c.test', isAcme: true }] },
+    'print',
+  )
+  assert.is((await ask(http, `c.test${path}`)).text, 'solved')
+  assert.is((await ask(http, 'c.test/.well-known/acme-challenge/ours')).text, 'ours.print')
+})
+
 proxy('a proxy that drains takes no connection, and finishes its requests', async () => {
   const held: ServerResponse[] = []
   route(rule('*', [await serving((_, response) => held.push(response))]))
