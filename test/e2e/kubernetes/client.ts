@@ -72,8 +72,18 @@ export class Informer {
       rest = lines.pop()!
       for (const line of lines) this.#take(JSON.parse(line))
       if (isEnough()) return
+      if (this.events.at(-1)?.object.code === 410)
+        return await this.#listAgain(agent, path, isEnough)
     }
     assert.unreachable(`the watch has ended after ${JSON.stringify(this.events.at(-1))}`)
+  }
+
+  async #listAgain(agent, path, isEnough) {
+    const { items, metadata } = (await ask(agent, 'GET', path)).body
+    this.objects.clear()
+    for (const object of items) this.#take({ type: 'ADDED', object })
+    this.#take({ type: 'BOOKMARK', object: { metadata } })
+    if (!isEnough()) await this.follow(agent, path, isEnough)
   }
 
   #take(event: Fields): void {

@@ -1,13 +1,14 @@
 /**
  * What a watch is told first when it comes with a version that this agent does not remember, as after the death of
  * another. A version is a time of the cluster. The watch gets every object that it selects again, and the deletion of
- * all that may have gone since. So it may hear of something twice, or of the end of something that it never knew.
+ * all that went shortly before that time, which the other agent may not have heard of. So it may hear of something
+ * twice, or of the end of something that it never knew.
  */
 
 import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import type { Reading } from '../../shared/reading.ts'
 import type { Held } from '../kinds/resource.ts'
-import { type KubeObject, keyOf, namedBy, timeOf } from '../objects/object.ts'
+import { type KubeObject, keyOf, type Named, namedBy, timeOf } from '../objects/object.ts'
 import { expired } from '../objects/refusals.ts'
 import { Recent } from '../store/recent.ts'
 import type { State } from '../store/state.ts'
@@ -28,7 +29,7 @@ export interface Seen {
 /** The spec of a stopped job is kept for an hour, so half an hour is safe. */
 const reachMs = 30 * 60_000
 
-/** Throws 410 if the records do not tell what has gone. */
+/** Throws 410 if an object was deleted after that version, or if the records do not tell. */
 export async function eventsSince(
   call: Call,
   selection: Selection,
@@ -36,25 +37,46 @@ export async function eventsSince(
   version: Stamp,
   { all, present }: Seen,
 ): Promise<WatchEvent[]> {
-  const { resource, store, backend } = call
+  const { resource, backend } = call
   const since = version - stampAt(backend.config.maxClockDriftMs)
-  const isInReach = since >= stampAt(store.state().now - reachMs)
-  const gone = isInReach ? await resource.gone?.(new Recent(store, reading, since)) : undefined
-  if (gone === undefined) throw expired(`too old resource version: ${version}; list again`)
+  const goneSince = async (stamp: Stamp): Promise<Named[] | undefined> => {
+    const isInReach = stamp >= stampAt(call.store.state().now - reachMs)
+    const gone = isInReach
+      ? await resource.gone?.(new Recent(call.store, reading, stamp))
+      : undefined
+    return (
+      gone && reading.filter(gone, (each) => selection.mayHave(each) && !present.has(keyOf(each)))
+    )
+  }
+  const { onlyName: name } = selection
+  // The present state of one object tells all that its watch needs.
+  const alone =
+    name === undefined
+      ? undefined
+      : [{ namespace: call.namespace ?? '', name }].filter(() => present.size === 0)
+  const gone = (await goneSince(since)) ?? alone
+  // A controller finds an owner through the deleted object, and only the client still has that.
+  if (gone === undefined || (!alone && gone.length > 0 && (await goneSince(version))?.length !== 0))
+    throw expired(`too old resource version: ${version}; list again`)
   // An object that is still there has left the selection only if something has changed by which it was selected.
   const changedAt = call.query.get('fieldSelector')
     ? versionOf
     : ({ relabelled, written }: Held) => relabelled ?? written
-  const changed = [...all.values()].filter((held) => changedAt(held) >= since)
-  const candidates = await reading.filter(
-    [...gone, ...changed.map(({ object }) => namedBy(object))],
-    selection.mayHave,
+  const changed = await reading.filter(
+    [...all.values()]
+      .filter((held) => changedAt(held) >= since)
+      .map(({ object }) => namedBy(object)),
+    (each) => selection.mayHave(each) && !present.has(keyOf(each)),
   )
-  const left = new Map(candidates.map((named) => [keyOf(named), named]))
-  const deletions = await reading.flatMap(left, ([key, { name, namespace }]): WatchEvent[] => {
+  const left = new Map([...gone, ...changed].map((named) => [keyOf(named), named]))
+  const deletions = await reading.map(left, ([key, { name, namespace }]): WatchEvent => {
+    const held = all.get(key)
+    if (held !== undefined) return { type: 'DELETED', object: shown(held, version) }
     const metadata = { name, ...(namespace && { namespace }), resourceVersion: String(version) }
-    const object = { apiVersion: resource.apiVersion, kind: resource.kind, metadata }
-    return present.has(key) ? [] : [{ type: 'DELETED', object }]
+    return {
+      type: 'DELETED',
+      object: { apiVersion: resource.apiVersion, kind: resource.kind, metadata },
+    }
   })
   // Deletions come first and the oldest objects next, so a client that is cut off again has a version that is safe.
   const objects = [...present.values()].sort((a, b) => versionOf(a) - versionOf(b))

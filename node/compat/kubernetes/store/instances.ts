@@ -165,7 +165,7 @@ function endedOf(
   )
 }
 
-/** The allocations of stopped jobs, while they end. */
+/** The allocations of stopped jobs, while they end. The stop is a change of each, so no version goes back. */
 function orphansAt(state: State, { namespace, name }: Named): Instance[] {
   const plain = jobIdOf('Deployment', namespace, name)
   const stopped = [plain, ...workloadKinds.map((kind) => `${plain}.${kind.toLowerCase()}`)]
@@ -177,6 +177,10 @@ function orphansAt(state: State, { namespace, name }: Named): Instance[] {
   return ending
     .flatMap((each) => instanceOf(state, undefined, each) ?? [])
     .filter(({ note }) => !note?.isHidden)
+    .map((each) => ({
+      ...each,
+      changed: Math.max(each.changed, state.stampOf(kinds.spec.key(each.job.id))),
+    }))
 }
 
 /** Returns undefined if nobody knows any more what it ran. */

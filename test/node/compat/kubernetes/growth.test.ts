@@ -144,13 +144,13 @@ test('a watch after all pages is told exactly what has changed since each page',
     assert.equal(events, ['DELETED j98', 'MODIFIED j0'])
   }))
 
-test('a watch after only the first page misses no deletion on a later one', () =>
+test('a watch after only the first page is told to list again after a deletion on a later one', () =>
   World.run(async (world) => {
     fill(world)
     const { resourceVersion } = (await world.ask('GET', `${deployments}?limit=1`)).json.metadata
     await world.ask('DELETE', `${deployments}/j98`)
     const events = await world.watch(`${deployments}?resourceVersion=${resourceVersion}`, 1)
-    assert.equal(events, ['DELETED j98'])
+    assert.equal(events, ['ERROR 410'])
   }))
 
 test('a correction that is undone again and again is reported, and still made', () =>

@@ -54,7 +54,7 @@ export class World {
       if (text.split('\n').length > count) break
     }
     const events = text.split('\n', count).map((line) => JSON.parse(line))
-    return events.map(({ type, object }) => `${type} ${object.metadata.name}`)
+    return events.map(({ type, object }) => `${type} ${object.metadata.name ?? object.code}`)
   }
 
   /** Runs the controllers until they write nothing more. */
