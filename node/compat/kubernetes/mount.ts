@@ -39,7 +39,7 @@ const format: Format = {
   sendRefusal(reply, refusal) {
     const { body } =
       refusal instanceof StatusError ? refusal : withCode(refusal.status, refusal.message)
-    reply.type('application/json').send(JSON.stringify(body))
+    reply.type('application/json').send(`${JSON.stringify(body)}\n`)
   },
 }
 

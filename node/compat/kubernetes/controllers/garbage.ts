@@ -7,6 +7,7 @@ import { absence, type Quorum } from '../../../features/deletions/catch-up.ts'
 import { definitionsPlural } from '../custom/catalog.ts'
 import { cleanupFinalizer, definitions } from '../custom/definitions.ts'
 import { dependentsOf, isNote, planDeletion, planWrite, writtenPartOf } from '../kinds/deletion.ts'
+import { contentFinalizer, hasContentWith } from '../kinds/namespaces.ts'
 import type { Held, Resource } from '../kinds/resource.ts'
 import { isBound } from '../kinds/stored-only.ts'
 import { builtInKind } from '../objects/groups.ts'
@@ -314,6 +315,12 @@ function verdictByFinalizers(subject: Subject): Verdict {
     ],
     [cleanupFinalizer, () => state.documents.keysOf(name).length === 0],
     [volumeProtection, () => !isBound(state, name)],
+    [
+      contentFinalizer,
+      () =>
+        builtInKind(subject.resource) === 'Namespace' &&
+        !hasContentWith(state, name, 'deletionTimestamp'),
+    ],
   ])
   if (!finalizers.some((each: string) => conditions.has(each))) return nothing
   const kept = finalizers.filter((each: string) => conditions.get(each)?.() !== true)

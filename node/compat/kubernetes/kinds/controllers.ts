@@ -2,7 +2,7 @@
 
 import { millisOf } from '../../../../protocol/base/id.ts'
 import { revisionAnnotation } from '../objects/generation.ts'
-import { condition, type Fields, timeOf, withMetadata } from '../objects/object.ts'
+import { condition, type Fields, type KubeObject, timeOf, withMetadata } from '../objects/object.ts'
 import { instancesOf } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
 import type { State } from '../store/state.ts'
@@ -36,12 +36,19 @@ export const deployments: Resource = {
     how.isOrphaning
       ? leaveReplicaSet(state, (held as HeldWorkload).workload)
       : plainDeployments.remove(state, held, how),
+  asAnswered: (object, before) =>
+    withRevision(object, before.metadata.annotations![revisionAnnotation]!),
   objectsAt: (state, stem) =>
     plainDeployments.objectsAt(state, stem).map((held) => {
       const number = String(revisionsOf(state, held.workload).at(-1)!.number)
-      const annotations = { ...held.object.metadata.annotations, [revisionAnnotation]: number }
-      return { ...held, object: withMetadata(held.object, { annotations }) }
+      return { ...held, object: withRevision(held.object, number) }
     }),
+}
+
+function withRevision(object: KubeObject, number: string): KubeObject {
+  return withMetadata(object, {
+    annotations: { ...object.metadata.annotations, [revisionAnnotation]: number },
+  })
 }
 
 function deploymentStatus(workload: Workload, state: State): Fields {

@@ -38,23 +38,34 @@ export function dependentsOf(state: State, { metadata: { uid, namespace } }: Kub
 
 /** An object with finalizers is only marked. The write that takes the last one away deletes it. */
 export function planDeletion(state: State, resource: Resource, held: Held, how: Deletion): Plan {
+  const marked = markedForDeletion(state, resource, held, how)
+  if (marked === undefined) return planRemoval(state, resource, held, how)
+  return marked === held.object ? {} : resource.write!(state, marked, held)
+}
+
+/** Returns the object as it waits for its finalizers, or undefined if it can go at once. */
+export function markedForDeletion(
+  state: State,
+  resource: Resource,
+  held: Held,
+  how: Deletion,
+): KubeObject | undefined {
   const live = writtenPartOf(resource, held)
   const { finalizers: before = [], deletionTimestamp, generation, annotations } = live.metadata
-  if (deletionTimestamp !== undefined && before.length > 0) return {}
+  if (deletionTimestamp !== undefined && before.length > 0) return held.object
   const finalizers = [...new Set([...before, ...addedFinalizers(state, resource, held, how)])]
-  if (finalizers.length === 0) return planRemoval(state, resource, held, how)
+  if (finalizers.length === 0) return undefined
   const isOrphaning = how.isOrphaning || finalizers.includes(orphanFinalizer)
   // A workload refuses to leave its pods behind.
   if (isOrphaning && workloadKinds.includes(builtInKind(resource)))
     resource.remove!(state, held, { ...how, isOrphaning })
-  const marked = withMetadata(live, {
+  return withMetadata(live, {
     finalizers,
     deletionTimestamp: timeAt(state.now),
     deletionGracePeriodSeconds: 0,
     ...(generation && { generation: generation + 1 }),
     ...(isOrphaning && { annotations: { ...annotations, [orphaningAnnotation]: 'true' } }),
   })
-  return resource.write!(state, marked, held)
 }
 
 function addedFinalizers(state: State, resource: Resource, held: Held, how: Deletion): string[] {

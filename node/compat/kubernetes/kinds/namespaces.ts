@@ -17,6 +17,9 @@ import { namesInVersions } from './workload-kind.ts'
 /** Manifests count on these being there. */
 export const permanentNamespaces = ['default', 'kube-system']
 
+/** Keeps a deleted namespace until the objects in it have lost their finalizers. */
+export const contentFinalizer = 'kubernetes'
+
 const stored = storedKind('v1', 'Namespace', 'namespaces')
 
 export const namespaces: Resource = {
@@ -32,8 +35,14 @@ export const namespaces: Resource = {
     const created = stored.objectsAt(state, stem)
     const found =
       created.length > 0 || !hasNamespace(state, stem.name) ? created : [folderOf(state, stem.name)]
-    return found.map((held) => withStatus(held, { phase: 'Active' }))
+    return found.map((held) =>
+      withStatus(held, {
+        phase: held.object.metadata.deletionTimestamp ? 'Terminating' : 'Active',
+      }),
+    )
   },
+  finalizerOf: (state, { object }) =>
+    hasContentWith(state, object.metadata.name, 'finalizers') ? contentFinalizer : undefined,
   write(state, object) {
     const { name, labels } = object.metadata
     const warnings = admitLevels(state, object)
@@ -60,6 +69,25 @@ function pluralsOf({ documents }: State): string[] {
 function contentsOf(state: State, scope: Scope): Stems[] {
   const ofDocuments = pluralsOf(state).map((plural) => state.documents.keysOf(plural, scope))
   return [jobStems(state, scope), ...ofDocuments]
+}
+
+/** Whether an object in the namespace has that field in its metadata. */
+export function hasContentWith(
+  state: State,
+  name: string,
+  field: 'finalizers' | 'deletionTimestamp',
+): boolean {
+  const documents = [
+    ...jobIdsIn(state, name).flatMap((id) => state.documents.get(id) ?? []),
+    ...pluralsOf(state).flatMap((plural) => state.stored(plural, name)),
+  ]
+  return documents.some((each) => each.content().object.metadata[field] !== undefined)
+}
+
+export function isTerminatingNamespace(state: State, name: string): boolean {
+  return stored
+    .objectsAt(state, { namespace: '', name })
+    .some(({ object }) => object.metadata.deletionTimestamp)
 }
 
 /** A folder is as old as the oldest thing in it. */

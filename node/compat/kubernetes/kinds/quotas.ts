@@ -129,13 +129,17 @@ function statusOf(state: State, object: KubeObject) {
     const isOwn = amount === own.get(measure)
     return [[name, isOwn ? object.spec.hard[name] : canonicalQuantity(`${amount}${suffix}`)]]
   })
-  return names.length === 0
+  // Clients wait until the status repeats the spec. The write has warned of the names without a `used`.
+  const unlimited = Object.entries(object.spec?.hard ?? {}).filter(([name]) => !enforced.has(name))
+  return names.length + unlimited.length === 0
     ? {}
-    : { hard: Object.fromEntries(hard), used: Object.fromEntries(used) }
+    : { hard: Object.fromEntries([...hard, ...unlimited]), used: Object.fromEntries(used) }
 }
 
 function requestsOf({ status: { hard = {}, used } }: KubeObject): string {
-  const names = Object.keys(hard).sort()
+  const names = Object.keys(hard)
+    .filter((name) => enforced.has(name))
+    .sort()
   return names.map((name) => `${name}: ${used[name]}/${hard[name]}`).join(', ')
 }
 

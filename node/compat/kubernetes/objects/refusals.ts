@@ -23,6 +23,16 @@ function inGroup(word: string, apiVersion: string): string {
   return [word, groupOf(apiVersion)].filter(Boolean).join('.')
 }
 
+/** The core group is left out. */
+export function detailsOf(
+  name: string,
+  apiVersion: string,
+  kind: string,
+): { [field: string]: string } {
+  const group = groupOf(apiVersion)
+  return { name, ...(group && { group }), kind }
+}
+
 function about(
   of: Naming,
   name: string,
@@ -30,7 +40,7 @@ function about(
   reason: string,
   say: (it: string) => string,
 ) {
-  const details = { name, group: groupOf(of.apiVersion), kind: of.plural }
+  const details = detailsOf(name, of.apiVersion, of.plural)
   const it = `${inGroup(of.plural, of.apiVersion)} "${name}"`
   return new StatusError(code, reason, say(it), details)
 }
@@ -45,6 +55,13 @@ export function alreadyExists(of: Naming, name: string): StatusError {
 
 export function forbidden(of: Naming, name: string, why: string): StatusError {
   return about(of, name, 403, 'Forbidden', (it) => `${it} is forbidden: ${why}`)
+}
+
+/** Controllers stop retrying when they see this cause. */
+export function inTerminatingNamespace(namespace: string): StatusError {
+  const message = `unable to create new content in namespace ${namespace} because it is being terminated`
+  const causes = [{ reason: 'NamespaceTerminating', message, field: 'metadata.namespace' }]
+  return new StatusError(403, 'Forbidden', message, { causes })
 }
 
 const modified =
@@ -77,9 +94,7 @@ export function invalid(
   const all = told.length === 1 ? told[0] : `[${told.join(', ')}]`
   const message = `${inGroup(kind, apiVersion)} "${name}" is invalid: ${all}`
   return new StatusError(422, 'Invalid', message, {
-    name,
-    group: groupOf(apiVersion),
-    kind,
+    ...detailsOf(name, apiVersion, kind),
     causes,
   })
 }

@@ -20,7 +20,9 @@ export class StatusError extends Refusal {
 
   /** The `Status` object of the response. */
   get body(): JsonObject {
-    const { code, reason, message, details } = this
+    const { code, reason, details } = this
+    // Clients look for the one word that Kubernetes says.
+    const message = code === 401 ? `Unauthorized: ${this.message}` : this.message
     const failure = { status: 'Failure', message, reason, ...(details && { details }), code }
     return { kind: 'Status', apiVersion: 'v1', metadata: {}, ...failure }
   }

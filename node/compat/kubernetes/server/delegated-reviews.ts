@@ -2,7 +2,7 @@
 import { check } from '../../../../protocol/base/schema.ts'
 import { type Grant, grantSchema } from '../../../../protocol/records/access-token.ts'
 import type { Caller } from '../../../api/auth/caller.ts'
-import { identifyFor } from '../../../api/auth/identify.ts'
+import { identify, identifyFor } from '../../../api/auth/identify.ts'
 import { accountAudience } from '../../../cluster/identity/account-token.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import { uidOfAccount } from '../kinds/service-accounts.ts'
@@ -15,10 +15,10 @@ import type { State } from '../store/state.ts'
 import type { Asked } from './call.ts'
 import { accessReview, foldersKey, roleKey, userInfoOf } from './reviews.ts'
 
-export function tokenReview(state: State, _: Caller, { token, audiences }: Fields): Fields {
+export function tokenReview(state: State, caller: Caller, { token, audiences }: Fields): Fields {
   if (!token) throw badRequest('token is required for TokenReview in authentication')
   const wanted: readonly string[] = audiences ?? [accountAudience]
-  const holder = holderOf(state, token, wanted)
+  const holder = holderOf(state, token, wanted, caller)
   if (typeof holder === 'string') return { user: {}, error: holder }
   const { claims } = holder
   const uid = claims && uidOfAccount(state, claims)
@@ -33,8 +33,17 @@ export function tokenReview(state: State, _: Caller, { token, audiences }: Field
 }
 
 /** Returns the reason if the token is not valid. */
-function holderOf(state: State, token: string, audiences: readonly string[]): Caller | string {
+function holderOf(
+  state: State,
+  token: string,
+  audiences: readonly string[],
+  caller: Caller,
+): Caller | string {
   try {
+    // Only an owner learns that a token is an owner's.
+    const mayBeOwn = caller.kind === 'owner' && audiences.includes(accountAudience)
+    const own = mayBeOwn ? identify(token, state.backend) : undefined
+    if (own?.kind === 'owner') return own
     const holder = identifyFor(token, audiences, state.backend)
     return holder ?? 'invalid bearer token, or it is for another audience'
   } catch (error) {

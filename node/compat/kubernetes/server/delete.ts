@@ -6,13 +6,13 @@ import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Json } from '../../shared/json.ts'
 import { hasRulesFor } from '../admission/rules.ts'
 import { requireBudget } from '../kinds/budgets.ts'
-import { planDeletion } from '../kinds/deletion.ts'
+import { markedForDeletion, planDeletion } from '../kinds/deletion.ts'
 import type { HeldPod } from '../kinds/pods.ts'
-import type { Held } from '../kinds/resource.ts'
+import type { Deletion, Held } from '../kinds/resource.ts'
 import { currentResources } from '../kinds/resources.ts'
 import { builtInKind } from '../objects/groups.ts'
 import type { Fields } from '../objects/object.ts'
-import { groupOf, invalid, notAllowed, notFound, withCode } from '../objects/refusals.ts'
+import { detailsOf, invalid, notAllowed, notFound, withCode } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
 import { documentOf } from '../store/documents.ts'
 import type { State } from '../store/state.ts'
@@ -33,16 +33,13 @@ const returnedKinds =
 export function deleteOne(call: Call): Promise<Fields> {
   const options = optionsOf(call)
   const answerOf = async (held: Held): Promise<Fields> => {
-    const left = isDryRun(call, options.dryRun) ? undefined : await findWritten(call)
+    const left = isDryRun(call, options.dryRun)
+      ? wouldRemain(call, held, options)
+      : await findWritten(call)
     const { name, uid } = held.object.metadata
     if (left !== undefined || returnedKinds.test(builtInKind(call.resource)))
       return shown(left?.object.metadata.uid === uid ? left! : held)
-    return success({
-      name,
-      uid,
-      group: groupOf(call.resource.apiVersion),
-      kind: call.resource.plural,
-    })
+    return success({ ...detailsOf(name, call.resource.apiVersion, call.resource.plural), uid })
   }
   return deleteObject(call, options, (state, held) => {
     if (held !== undefined)
@@ -50,6 +47,19 @@ export function deleteOne(call: Call): Promise<Fields> {
     if (!hasJustGone(state, call.namespace)) throw notFound(call.resource, call.name!)
     return { answer: () => success({ name: call.name }) }
   })
+}
+
+function wouldRemain({ store, resource }: Call, held: Held, options: Fields): Held | undefined {
+  const marked = markedForDeletion(store.state(), resource, held, deletionBy(options))
+  return marked && { ...held, object: { ...held.object, ...marked } }
+}
+
+function deletionBy(options: Fields): Deletion {
+  return {
+    isForced: options.gracePeriodSeconds === 0,
+    isOrphaning: options.propagationPolicy === 'Orphan' || options.orphanDependents,
+    isForeground: options.propagationPolicy === 'Foreground',
+  }
 }
 
 /** Calls `decide` once no webhook or policy objects to the deletion. */
@@ -173,12 +183,7 @@ function removal(
   if (resource.remove === undefined)
     throw notAllowed(`${resource.plural} are computed from the jobs, and cannot be deleted`)
   requireVersion(call, state, held, options.preconditions ?? {})
-  const isOrphaning = options.propagationPolicy === 'Orphan' || options.orphanDependents
-  const plan = planDeletion(state, resource, held, {
-    isForced: options.gracePeriodSeconds === 0,
-    isOrphaning,
-    isForeground: options.propagationPolicy === 'Foreground',
-  })
+  const plan = planDeletion(state, resource, held, deletionBy(options))
   const kind = builtInKind(resource)
   const emptying = kind === 'Namespace' && { prepare: () => empty(call.store, name) }
   const own = kind === 'Pod' ? held.object.spec.terminationGracePeriodSeconds : undefined

@@ -5,13 +5,13 @@ import { stampAt } from '../../../../protocol/base/id.ts'
 import type { Json } from '../../shared/json.ts'
 import { withoutReviewNote } from '../admission/templates.ts'
 import { writtenPartOf } from '../kinds/deletion.ts'
-import { hasNamespace, namespaces } from '../kinds/namespaces.ts'
+import { hasNamespace, isTerminatingNamespace, namespaces } from '../kinds/namespaces.ts'
 import type { Held } from '../kinds/resource.ts'
 import { withChoices, withDefaults, withOwnedDefaults } from '../objects/defaults.ts'
 import { withGeneration } from '../objects/generation.ts'
 import { isCustom } from '../objects/groups.ts'
 import { type Fields, type KubeObject, timeAt, withMetadata, without } from '../objects/object.ts'
-import { conflict, invalid, notFound } from '../objects/refusals.ts'
+import { conflict, inTerminatingNamespace, invalid, notFound } from '../objects/refusals.ts'
 import { asStored } from '../objects/shown-only.ts'
 import { validate } from '../objects/validation.ts'
 import type { Writer } from '../patch/owners.ts'
@@ -40,8 +40,9 @@ export function writerOf({ query, request, subresource }: Call, state: State): W
 }
 
 export function requireNamespace({ namespace }: Call, state: State): void {
-  if (namespace !== undefined && !hasNamespace(state, namespace))
-    throw notFound(namespaces, namespace)
+  if (namespace === undefined) return
+  if (!hasNamespace(state, namespace)) throw notFound(namespaces, namespace)
+  if (isTerminatingNamespace(state, namespace)) throw inTerminatingNamespace(namespace)
 }
 
 /** Returns what the client wants, which is not checked yet. */

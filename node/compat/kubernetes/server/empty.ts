@@ -2,7 +2,7 @@
 
 import { hasRulesFor, type Requester } from '../admission/rules.ts'
 import { planDeletion } from '../kinds/deletion.ts'
-import { namespaces, permanentNamespaces } from '../kinds/namespaces.ts'
+import { hasContentWith, namespaces, permanentNamespaces } from '../kinds/namespaces.ts'
 import { builtInKind, isCustom } from '../objects/groups.ts'
 import { forbidden, refusedByCore } from '../objects/refusals.ts'
 import { jobIdsIn } from '../store/stems.ts'
@@ -33,7 +33,7 @@ export async function requireDeletable(
 }
 
 /**
- * The jobs go first, and with them all that is computed from them. Custom objects wait for their finalizers. `keep` is
+ * The jobs go first, and with them all that is computed from them. Objects wait for their finalizers. `keep` is
  * called with each document before its deletion.
  */
 export async function empty(
@@ -49,7 +49,9 @@ export async function empty(
     await reading.pauseIfDue()
   }
   await store.inTurn(namespace, async () => {
+    const mustWait = hasContentWith(store.state(), namespace, 'finalizers')
     for (const job of jobIdsIn(store.state(), namespace)) {
+      if (store.state().documents.get(job)?.content().object.metadata.finalizers) continue
       await keep?.(job)
       await carryOut({ steps: [{ type: 'delete-job', job, ifMatch: null, copies: null }] })
     }
@@ -61,9 +63,17 @@ export async function empty(
         const state = store.state()
         const held = find(state, { resource, namespace, name: object.metadata.name })
         if (held === undefined) continue
+        const { finalizers, name } = held.object.metadata
+        // What is computed from a waiting object goes with that.
+        if (
+          mustWait &&
+          !finalizers &&
+          !state.documents.has(documentIn({ resource, namespace }, name))
+        )
+          continue
         const how = { isForced: false, isWithNamespace: true }
         await carryOut(
-          isCustom(resource)
+          isCustom(resource) || finalizers
             ? planDeletion(state, resource, held, how)
             : resource.remove!(state, held, how),
         )

@@ -141,7 +141,8 @@ async function answerOf(
 ): Promise<KubeObject> {
   if (held === undefined) call.reply.code(201)
   const written = isDryRun(call) ? undefined : await findWritten(call)
-  if (written !== undefined) return shown(written)
+  if (written !== undefined)
+    return (held && call.resource.asAnswered?.(shown(written), held.object)) ?? shown(written)
   return held === undefined ? object : shown({ ...held, object: { ...statusOf(held), ...object } })
 }
 

@@ -82,11 +82,13 @@ function withBudgets(update: Update, pod: Pod, isExclusive: boolean): Update {
       amountIn(spec, 'minAvailable') ?? allBut(amountIn(spec, 'maxUnavailable') ?? count, count)
     const most = update.order === 'stop-all-first' ? 0 : Math.max(0, count - 1)
     if (stopsFirst && podsOf(wanted, count, Math.ceil) > most) {
-      owner.warn(
-        'replicas',
-        `is not kept as the budget ${nameOf(budget)} asks, since no pod could be replaced then: ` +
-          `a drain leaves ${most} pods`,
-      )
+      // A bare Pod has no replicas, and its eviction is checked against the budget itself.
+      if (pod.kind !== 'Pod')
+        owner.warn(
+          'replicas',
+          `is not kept as the budget ${nameOf(budget)} asks, since no pod could be replaced then: ` +
+            `a drain leaves ${most} pods`,
+        )
       wanted = most
     }
     const kept = minHealthy ?? (stopsFirst ? count - (update.parallel ?? 1) : count)

@@ -225,6 +225,7 @@ test(
     await one.ok('DELETE', '/api/v1/namespaces/shop')
     assert.equal(await one.names(inShop), ['held'])
     await one.patch(`${inShop}/held`, { metadata: { finalizers: null } })
+    await one.collect()
     assert.is((await one.ask('GET', '/api/v1/namespaces/shop')).status, 404)
   }),
 )

@@ -1,0 +1,151 @@
+/** What operators and tools rely on: watches, ingress classes, certificates and finalizers. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { ingressesIn } from '../../../../../node/compat/kubernetes/store/ingresses.ts'
+import { readRoutingTable } from '../../../../../node/features/ingress/table/read.ts'
+import { service, World, workload } from '../world.ts'
+
+const test = suite('kubernetes/requests of operators')
+const shop = '/api/v1/namespaces/shop'
+const deployments = '/apis/apps/v1/namespaces/shop/deployments'
+const ingresses = '/apis/networking.k8s.io/v1/namespaces/shop/ingresses'
+const finalizers = ['example.com/hold']
+const named = (name, more) => ({ metadata: { name, ...more } })
+const pod = (name) => ({ ...named(name), spec: { containers: [{ name: 'main', image: 'app' }] } })
+const inWorld = (name, run) =>
+  test(name, () =>
+    World.run((world) =>
+      run(world, async (...request) => {
+        const { status, json, text } = await world.ask(...request)
+        assert.ok(status < 300, text)
+        return json
+      }),
+    ),
+  )
+
+function pass({ cluster }, ms) {
+  cluster.agents.advance(ms)
+}
+
+function ingress(name, annotations, spec = {}, path = '/') {
+  const backend = { service: { name: 'web', port: { number: 80 } } }
+  const rules = [{ host: 'shop.test', http: { paths: [{ path, pathType: 'Prefix', backend }] } }]
+  return { ...named(name, { annotations }), spec: { rules, ...spec } }
+}
+
+function tableOf({ cluster, store }) {
+  return readRoutingTable(cluster.view(), ingressesIn(store.state().documents))
+}
+
+inWorld(
+  'a watch of one pod works from the version that a read gives, however old',
+  async (world, must) => {
+    await must('POST', `${shop}/pods`, pod('a'))
+    pass(world, 40 * 60_000)
+    const { resourceVersion } = (await must('GET', `${shop}/pods/a`)).metadata
+    const path = `${shop}/pods?fieldSelector=metadata.name=a&resourceVersion=${resourceVersion}`
+    assert.match((await world.watch(path, 1))[0], /^(ADDED|MODIFIED) a$/)
+    await must('DELETE', `${shop}/pods/a`)
+    world.cluster.settle()
+    assert.equal(await world.watch(path, 1), ['DELETED a'])
+  },
+)
+
+inWorld(
+  'a resumed watch gets 410 instead of a deleted object without its owner',
+  async (world, must) => {
+    const maps = `${shop}/configmaps`
+    const from = ({ metadata }) => `${maps}?resourceVersion=${metadata.resourceVersion}`
+    const child = await must('POST', maps, named('child'))
+    await must('DELETE', `${maps}/child`)
+    assert.equal(await world.watch(from(child), 1), ['ERROR 410'])
+    const later = await must('POST', maps, named('later'))
+    assert.ok((await world.watch(from(later), 2)).includes('ADDED later'))
+  },
+)
+
+inWorld('the version of a pod does not go back at its deletion', async (world, must) => {
+  const { cluster } = world
+  cluster.start('n2')
+  cluster.changeNode('n2', { runtimes: ['docker'] })
+  cluster.cordon('n1')
+  await must('POST', `${shop}/pods`, pod('a'))
+  pass(world, 60_000)
+  const labelled = { ...pod('a'), ...named('a', { labels: { role: 'primary' } }) }
+  const before = (await must('PUT', `${shop}/pods/a`, labelled)).metadata
+  // The host has yet to hear of the deletion.
+  cluster.agents.pause(cluster.view('n2').self)
+  cluster.request({ type: 'delete-job', job: 'shop/a.pod', ifMatch: null, copies: 1 })
+  const after = (await must('GET', `${shop}/pods/a`)).metadata
+  assert.ok(Number(after.resourceVersion) > Number(before.resourceVersion))
+})
+
+inWorld('an Ingress of another controller is neither judged nor served', async (world, must) => {
+  world.cluster.changeNode('n1', { ingressHost: '192.0.2.1' })
+  const spec = { ingressClassName: 'nginx' }
+  const limited = ingress('limited', { 'nginx.ingress.kubernetes.io/limit-rps': '1' }, spec)
+  const { status } = await must('POST', ingresses, ingress('plain', {}, spec))
+  assert.equal(status.loadBalancer, { ingress: [{ ip: '192.0.2.1' }] })
+  assert.is((await world.ask('POST', ingresses, limited)).status, 422)
+  const theirs = { ...named('nginx'), spec: { controller: 'k8s.io/ingress-nginx' } }
+  await must('POST', '/apis/networking.k8s.io/v1/ingressclasses', theirs)
+  assert.equal(tableOf(world).rules, [])
+  assert.equal((await must('GET', `${ingresses}/plain`)).status.loadBalancer, {})
+  await must('POST', ingresses, limited)
+})
+
+inWorld('the certificate of an issuer is served, and its solver is open', async (world, must) => {
+  const tls = [{ hosts: ['shop.test'], secretName: 'issued' }]
+  await must('POST', ingresses, ingress('web', { 'cert-manager.io/issuer': 'ca' }, { tls }))
+  const everybody = { 'nginx.ingress.kubernetes.io/whitelist-source-range': '0.0.0.0/0,::/0' }
+  await must('POST', ingresses, ingress('solver', everybody, {}, '/.well-known/acme-challenge/t'))
+  const { rules, secureHosts } = tableOf(world)
+  assert.equal(
+    [rules[0].access, rules[0].needsTls, rules[1].needsTls, secureHosts[0].isAcme],
+    [undefined, false, true, true],
+  )
+  await must('POST', `${shop}/secrets`, { ...named('issued'), stringData: { 'tls.crt': 'x' } })
+  assert.equal(tableOf(world).secureHosts, [
+    { host: 'shop.test', secret: 'shop/issued.secret', isAcme: false },
+  ])
+})
+
+inWorld('a deleted namespace waits for the finalizers of built-in kinds', async (world, must) => {
+  const held = named('held', { finalizers })
+  await must('POST', `${shop}/configmaps`, named('plain'))
+  await must('POST', `${shop}/configmaps`, held)
+  await must('POST', `${shop}/services`, { ...service('held', { own: 'held' }), ...held })
+  await must('POST', deployments, { ...workload('Deployment', 'held', {}, 1), ...held })
+  world.cluster.settle()
+  assert.ok((await must('DELETE', `${shop}/configmaps/held?dryRun=All`)).metadata.deletionTimestamp)
+  await must('DELETE', shop)
+  assert.is((await world.ask('GET', `${shop}/configmaps/plain`)).status, 404)
+  assert.is((await world.ask('POST', `${shop}/configmaps`, named('late'))).status, 403)
+  for (const path of [`${shop}/configmaps`, deployments, `${shop}/services`]) {
+    await world.tend()
+    assert.is((await must('GET', shop)).status.phase, 'Terminating')
+    const object = await must('GET', `${path}/held`)
+    await must('PUT', `${path}/held`, {
+      ...object,
+      metadata: { ...object.metadata, finalizers: [] },
+    })
+  }
+  await world.tend()
+  const { text, json } = await world.ask('GET', shop)
+  assert.equal([json.details, text.at(-1)], [{ name: 'shop', kind: 'namespaces' }, '\n'])
+})
+
+inWorld('the answer to an update has the previous revision', async (_, must) => {
+  const revisionOf = ({ metadata }) => metadata.annotations['deployment.kubernetes.io/revision']
+  await must('POST', deployments, workload('Deployment', 'web', {}))
+  const answer = await must('PUT', `${deployments}/web`, workload('Deployment', 'web', { a: 'b' }))
+  assert.equal([answer, await must('GET', `${deployments}/web`)].map(revisionOf), ['1', '2'])
+})
+
+inWorld('the status of a quota repeats all its names', async (_, must) => {
+  const hard = { pods: '50', services: '5' }
+  const { status } = await must('POST', `${shop}/resourcequotas`, { ...named('q'), spec: { hard } })
+  assert.equal(status, { hard, used: { pods: '0' } })
+})
+
+test.run()
