@@ -37,7 +37,11 @@ function listsIn(content: string): YAMLMap[][] {
         node.range &&= node.range.map((at) => at + offset) as Range
       },
       Pair(_, { key, value }) {
-        if (isScalar(key) && key.value === 'artifacts' && isSeq(value))
+        if (
+          isScalar(key) &&
+          ['artifacts', 'substitutes'].includes(String(key.value)) &&
+          isSeq(value)
+        )
           found.push(value.items.filter((item) => isMap(item)))
       },
     })

@@ -12,8 +12,11 @@ export type Labels = { readonly [name: string]: string }
 
 export interface PresentJob {
   readonly id: string
-  readonly spec: { readonly labels: Labels }
+  readonly spec: { readonly labels: Labels; readonly type?: string }
   readonly deployment?: { readonly state: string } | undefined
+  readonly count?: number
+  readonly proven?: number
+  readonly troubled?: number
 }
 
 export interface Installation {

@@ -53,7 +53,7 @@ const versionSchema = object({
   from: withDefault(list(versionName, 64), []),
   artifacts: withDefault(list(value, limits.artifactsPerTask), []),
   /** Such as `linux/arm64`. The jobs then run only on nodes of this platform. */
-  platform: optional(text({ min: 1, max: 64 })),
+  platform: optional(text({ max: 64, pattern: /^\w+\/\w+$/, hint: 'must be like linux/arm64' })),
   /** Files that take the place of others in the jobs. `replaces` is the source of the other file. */
   substitutes: optional(
     list(

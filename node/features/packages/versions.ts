@@ -32,17 +32,21 @@ export function planVersionStep(
   installed: readonly PresentJob[],
   wanted: string,
 ): Labels {
-  const unfinished = installed.filter(
-    ({ deployment }) => deployment && deployment.state !== 'successful',
-  )
+  const unfinished = installed.filter((job) => rolloutStateOf(job) !== 'successful')
   const previous = unfinished.flatMap(({ spec }) => spec.labels[previousVersionLabel] ?? [])
   const others = [...installed.map(programVersionOf), ...previous].filter((each) => each !== wanted)
-  const hasFailed = unfinished.some(({ deployment }) =>
-    ['failed', 'reverted'].includes(deployment!.state),
-  )
+  const hasFailed = unfinished.some((job) => ['failed', 'reverted'].includes(rolloutStateOf(job)))
   const isRollback = hasFailed && previous.includes(wanted)
   if (!isRollback) for (const version of others) requireSafeStep(found, version, wanted)
   return others.length === 0 ? {} : { [previousVersionLabel]: others.at(-1)! }
+}
+
+/** A system job has no deployments. Its rollout stops at the first instance that fails. */
+function rolloutStateOf(job: PresentJob): string {
+  const { spec, deployment, count = 0, proven = 0, troubled = 0 } = job
+  if (spec.type !== 'system') return deployment?.state ?? 'successful'
+  if (proven >= count) return 'successful'
+  return proven === 0 && troubled > 0 ? 'failed' : 'running'
 }
 
 export function programVersionOf({ id, spec }: PresentJob): string {

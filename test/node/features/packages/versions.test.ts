@@ -72,6 +72,20 @@ test('an unfinished step cannot be skipped, and only a failed one can be undone'
   assert.throws(() => upgrade(step, { version: '1.0' }), /cannot safely change/)
 })
 
+test('the same holds for a system job, which has no deployment', () => {
+  const spec = { ...upgrade(installed('1.0'), { version: '2.0' }), type: 'system' }
+  const change = (version, proven, troubled) => () =>
+    planInstallation(
+      checkPackage('db', written),
+      { name: 'db', given: { version }, isUpgrade: true },
+      [{ id: 'db', spec, count: 3, proven, troubled }],
+    )
+  assert.not.throws(change('1.0', 0, 1))
+  assert.throws(change('3.0', 0, 1), /from version 1.0 to 3.0/)
+  assert.throws(change('1.0', 2, 1), /cannot safely change/)
+  assert.not.throws(change('3.0', 3, 0))
+})
+
 test('a version that the package has dropped changes only on request', () => {
   assert.throws(() => upgrade(withoutVersions('0.9-1'), {}), /no version 0.9/)
   assert.equal(upgrade(withoutVersions('0.9-1'), { version: '1.0' }).tasks, installed('1.0').tasks)
