@@ -6,6 +6,7 @@ import { shownJob } from '../../protocol/contract/shown.ts'
 import type { ClusterView, JobView, WhyView } from '../../protocol/contract/view.ts'
 import { scheduleOfRun } from '../../protocol/placement/job/scheduled-run.ts'
 import { jobsMax } from '../../protocol/records/job/dependencies.ts'
+import { openHandoffSchema } from '../../protocol/records/job/handoff.ts'
 import { hasOnlyRuns, type JobSpec, jobSchema } from '../../protocol/records/job/job.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { folder } from '../http/folder-parameter.ts'
@@ -72,8 +73,8 @@ const jobFields = {
   troubled: whole,
   /** What a failing `alert` check of an instance reports. */
   alert: optional(anyText),
-  /** For a person: the handoff that an update, drain or scale-down waits for. */
-  handoff: optional(anyText),
+  /** The handoff that an update, drain or scale-down waits for. */
+  handoff: optional(openHandoffSchema),
   /** It is there while the newest version is quarantined, because nodes went down soon after it started on them. */
   quarantine: optional(
     object({

@@ -1,11 +1,6 @@
 /** Follows the handoffs of a job's instances. */
 
-import {
-  handoffTaskOf,
-  isStuck,
-  type OpenHandoff,
-  openHandoff,
-} from '../../protocol/records/job/handoff.ts'
+import { handoffTaskOf, isStuck, type OpenHandoff } from '../../protocol/records/job/handoff.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Job } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
@@ -20,12 +15,6 @@ export function surplusOf(count: number, all: readonly Allocation[]): Allocation
   return all.filter((each) => each.slot >= count && !hasEnded(each))
 }
 
-export function handoffAmong(count: number, all: readonly Allocation[]): OpenHandoff | undefined {
-  if (!all.some(({ handoff }) => handoff)) return undefined
-  const oldestFirst = all.toSorted((a, b) => a.createdAt - b.createdAt)
-  return openHandoff(count, oldestFirst)
-}
-
 export function needsHandoff({ spec, count: before }: Job, count: number): boolean {
   return handoffTaskOf(spec) !== undefined && count > 0 && count < before
 }
@@ -38,27 +27,30 @@ export async function undoIfRefused(
   options: WaitOptions & QuorumOptions,
 ): Promise<void> {
   const { id } = before
-  const all = await client.list<Allocation>(`${jobPath(id)}/allocations`)
-  const isUnderWay = handoffAmong(count, all)?.count === count
+  const isUnderWay = before.handoff?.count === count
   if (!needsHandoff(before, count) && !isUnderWay) return
-  const refusal = await refusalOfScaleDown(client, { id, count }, options.timeout)
+  const refusal = await refusalOfScaleDown(client, before, count, options.timeout)
   if (refusal === undefined) return
-  await client.post(`${jobPath(id)}/scale`, { count: before.count }, quorumQuery(options))
-  throw new CommandFailure(`${id} cannot be scaled to ${count}: ${refusal}`, [
-    `the count stays at ${before.count}`,
+  // Higher instances may have been removed already.
+  const kept = Math.min(before.count, refusal.slot + 1)
+  await client.post(`${jobPath(id)}/scale`, { count: kept }, quorumQuery(options))
+  throw new CommandFailure(`${id} cannot be scaled to ${count}: ${refusal.text}`, [
+    `the count ${kept === before.count ? 'stays at' : 'is now'} ${kept}`,
   ])
 }
 
-/** Waits for the first answer to a scale-down. Returns the reason if it is a refusal. */
+/** Waits for the first answer to a scale-down. Returns it if it is a refusal. */
 async function refusalOfScaleDown(
   client: Client,
-  { id, count }: Pick<Job, 'id' | 'count'>,
+  { id, count: before }: Job,
+  count: number,
   timeoutMs = defaultTimeoutMs,
-): Promise<string | undefined> {
+): Promise<OpenHandoff | undefined> {
   const look = async () => {
     const all = await client.list<Allocation>(`${jobPath(id)}/allocations`)
-    const open = handoffAmong(count, all)
-    const line = open?.count === count || open?.state === 'interrupted' ? open : undefined
+    const { handoff: open } = await client.get<Job>(jobPath(id))
+    const isEarlier = open?.state === 'interrupted' && open.slot >= before
+    const line = open?.count === count && !isEarlier ? open : undefined
     const isDone = line ? line.state !== 'pending' : surplusOf(count, all).length === 0
     const text = line?.text ?? (isDone ? 'handoff done' : 'waiting for the handoff')
     return { text: `${id}: ${text}`, isDone, line }
@@ -68,5 +60,5 @@ async function refusalOfScaleDown(
       `the scale-down continues; \`starling ps ${id}\` shows its progress`,
     ])
   })
-  return line && isStuck(line) ? line.text : undefined
+  return line && isStuck(line) ? line : undefined
 }

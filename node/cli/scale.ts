@@ -37,9 +37,10 @@ export function addScale(program: Command): void {
 }
 
 /** Whoever scales a database may expect its data to follow. */
-function aboutVolumes({ id, count: before }: Job, count: number): string {
+function aboutVolumes({ id, count: before, handoff }: Job, count: number): string {
   if (count === before) return ''
   const own = 'each instance has its own volumes; data is not copied between instances\n'
   if (count > before) return own
-  return `${own}volumes of stopped instances are kept; \`starling scale ${id} ${before}\` reuses them\n`
+  const withData = Math.max(before, (handoff?.slot ?? 0) + 1)
+  return `${own}volumes of stopped instances are kept; \`starling scale ${id} ${withData}\` reuses them\n`
 }

@@ -11,7 +11,7 @@ import type { Job, Why } from '../api/jobs.ts'
 import type { Client } from '../client/client.ts'
 import { CommandFailure } from '../client/failure.ts'
 import { Downloads } from './downloads.ts'
-import { handoffAmong, surplusOf } from './handoff.ts'
+import { surplusOf } from './handoff.ts'
 import { jobPath } from './names.ts'
 import { defaultTimeoutMs, waitFor } from './wait.ts'
 
@@ -64,8 +64,9 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     const allocations = await client.list<Allocation>(`${jobPath(id)}/allocations`)
     const failure = anyVersion ? undefined : rolloutFailure(job)
     if (failure !== undefined) throw failure
-    const handoff = handoffAmong(job.count, allocations)
-    if (handoff?.count === job.count && isStuck(handoff))
+    const { handoff } = job
+    const isOtherwiseUp = countProven(job, allocations, anyVersion) >= job.count
+    if (handoff?.count === job.count && isStuck(handoff) && isOtherwiseUp)
       throw new CommandFailure(`${id} cannot be scaled to ${job.count}: ${handoff.text}`, [
         'the scale-down continues as soon as it can',
         `\`starling scale ${id} ${handoff.slot + 1}\` cancels the scale-down`,
@@ -83,7 +84,7 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     trouble = isDone
       ? undefined
       : (troubleOf(awaited) ??
-        job.handoff ??
+        handoff?.text ??
         longerProofOf(job, awaited) ??
         (await downloads.look(job, awaited)) ??
         (await hindrance.look()))
@@ -199,8 +200,7 @@ function isUp(job: Job, all: readonly Allocation[], proven: number, passedMs: nu
   const isEarly = job.type === 'system' && passedMs < systemMs
   const wanted = isEarly ? Math.max(1, job.count) : job.count
   const isChanging = all.some(({ state }) => ['pending', 'starting', 'stopping'].includes(state))
-  const isHandingOff =
-    handoffTaskOf(job.spec) && (handoffAmong(job.count, all) ?? surplusOf(job.count, all)[0])
+  const isHandingOff = handoffTaskOf(job.spec) && (job.handoff ?? surplusOf(job.count, all)[0])
   return job.waiting === 0 && proven >= wanted && !isChanging && !isHandingOff
 }
 

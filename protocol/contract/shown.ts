@@ -99,7 +99,7 @@ export function shownJob(job: JobView, nameOf: NameOf) {
     ...(reason && { reason }),
     ...(job.cause && { cause: job.cause }),
     ...(trouble && { trouble }),
-    ...(job.handoff && { handoff: job.handoff.text }),
+    ...(job.handoff && { handoff: job.handoff }),
     ...(job.alert && { alert: job.alert }),
     ...(job.images && { images: job.images }),
     ...(job.mixedImages && { mixedImages: job.mixedImages }),

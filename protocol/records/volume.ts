@@ -91,6 +91,8 @@ export const volumeSchema = object(
     isUsed: boolean(),
     /** Its instance has a `handoff` command, and no removal has finished or been skipped since it last started. */
     needsHandoff: optional(boolean()),
+    /** A removal has begun. The next instance finishes or cancels it. */
+    isInRemoval: optional(boolean()),
     /** The stable ports that its last allocation had, by name. The next one gets the same. */
     ports: optional(hostPorts),
     copy: optional(volumeCopySchema),

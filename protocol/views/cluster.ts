@@ -414,7 +414,7 @@ function viewJob(job: Job, sources: Sources): JobView {
     body.handoff !== undefined && body.slot >= job.count
   const present = placed.filter((each) => !isLost(each) && !isSurplus(each))
   const alert = serviceAlertOf(job, present)
-  const handoff = openHandoffOf(job, isSystem ? present : placed)
+  const handoff = openHandoffOf(job, inventory, (member) => sources.shards.isLost(member))
   const { begun, ...summary } = summaryOf(job, sources) ?? countAllocations(job, present, sources)
   const { live, healthy } = summary
   const complete = countComplete(job, placed)

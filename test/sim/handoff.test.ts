@@ -161,10 +161,19 @@ for (const [state, end] of Object.entries(ends))
   handoff(`a removal that is ${state} when its node goes stays open, and the next is asked`, () => {
     const cluster = new Cluster(['wait', '50000'])
     cluster.scale(1, 3)
-    end(cluster.hostOf(2))
+    const [host, { volumes }] = [cluster.hostOf(2), cluster.bodyOf(2)]
+    end(host)
     cluster.run(90 * second)
     const { handoff: open, healthy } = cluster.up()[0].core.view().job('db')
-    assert.equal([open.slot, open.state, healthy, cluster.slots()], [2, state, 1, [0]])
+    assert.equal([open.slot, open.state, healthy, cluster.slots()], [2, 'interrupted', 1, [0]])
+    const deletion = {
+      type: 'delete-volume',
+      member: host.id,
+      volume: volumes.data,
+      isForced: true,
+    }
+    assert.ok(cluster.ask(deletion, 5).ok)
+    assert.is(cluster.up()[0].core.view().job('db').handoff, undefined)
   })
 
 for (const singleton of [false, true])
@@ -180,6 +189,19 @@ for (const singleton of [false, true])
     cluster.assertLog(['2 remove 2', '2 stop', '2 remove 2', '2 stop'])
     assert.is(host.core.view().job('db').handoff, undefined)
   })
+
+handoff('a new instance cancels the removal that the last one began', () => {
+  const cluster = new Cluster(['wait', '50000'])
+  const host = cluster.hostOf(2)
+  cluster.scale(2, 3)
+  ends.interrupted(host)
+  cluster.run(60 * second)
+  cluster.scale(3)
+  host.start(cluster.up())
+  cluster.run(200 * second)
+  cluster.assertLog(['2 remove 2', '2 stop', '2 cancel'])
+  assert.is(cluster.bodyOf(2).handoff, undefined)
+})
 
 handoff('a job that was stopped starts with all instances that have not been removed', () => {
   const cluster = new Cluster(['true'])
@@ -226,6 +248,17 @@ handoff('nodes that are drained together hand off a system job in turns', () => 
     cluster.ask({ type: 'drain-node', member: id, draining: true, deadlineMs: null }, 0)
   cluster.run(60 * second)
   assert.equal([cluster.log, cluster.slots()], [turns(4), [0]])
+})
+
+handoff('a drain waits until the replaced instance of a system job is healthy', () => {
+  const cluster = new Cluster(['true'], system)
+  const init = { name: 'init', role: 'init', process: { command: ['sleep', '60'] } }
+  cluster.submit({ ...system, tasks: [init, cluster.task] }, 10)
+  const { id } = cluster.machines.find(({ runtime }) => runtime.running()[0].task === 'main')
+  cluster.ask({ type: 'drain-node', member: id, draining: true, deadlineMs: null }, 30)
+  assert.equal(cluster.log, turns(1))
+  cluster.run(60 * second)
+  assert.equal(cluster.log.slice(0, 4), turns(2))
 })
 
 handoff('the deadline of a drain ends the wait of a system job', () => {

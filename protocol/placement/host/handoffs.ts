@@ -11,16 +11,19 @@ import type { Config } from '../../base/config.ts'
 import type { AllocationId, EffectId, Millis } from '../../base/id.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
-import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import { type AllocationBody, isComingUp, isEnded } from '../../records/allocation.ts'
+import { durationMs } from '../../records/job/duration.ts'
 import { type Handoff, handoffMessageMax, handoffTaskOf } from '../../records/job/handoff.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import type { Reason, ReasonCode } from '../../records/reasons.ts'
+import { isCurrent } from '../job/job.ts'
 import { madeWayForChange, stopCodeOf } from '../job/stop-reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { StopRequest } from '../state/message.ts'
 import type { Placed } from '../state/placed.ts'
 import type { Step } from '../tasks/step.ts'
+import type { OwnVolumes } from '../volumes/own-volumes.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 import { drainEndsAt } from './rivals.ts'
 
@@ -62,9 +65,11 @@ const plannedSelfStops: readonly ReasonCode[] = [
 
 export class Handoffs {
   readonly #init: HandoffsInit
+  readonly #volumes: OwnVolumes
   readonly #progress = new SparseMap<AllocationId, Progress>()
 
-  constructor(init: HandoffsInit) {
+  constructor(init: HandoffsInit, volumes: OwnVolumes) {
+    this.#volumes = volumes
     this.#init = init
   }
 
@@ -90,7 +95,7 @@ export class Handoffs {
     if (!body.healthy || !this.#taskOf(runner) || !this.#isOfSystemJob(body)) return false
     const isOverdue = now >= (drainEndsAt(this.#init.context) ?? Number.POSITIVE_INFINITY)
     if (isOverdue || !plannedSelfStops.includes(code)) return false
-    if (this.#aheadOf(body) !== undefined) {
+    if (this.#aheadOf(body, now) !== undefined) {
       const progress = this.#progressOf(body.id)
       progress.allowedUntil = 0
       progress.isOvertaken = true
@@ -99,7 +104,7 @@ export class Handoffs {
   }
 
   /** Whether the instance is stopping because its removal has finished, or because a user has skipped it. */
-  isRemoved(runner: AllocationRunner): boolean {
+  #isRemoved(runner: AllocationRunner): boolean {
     const reason = runner.plannedEnd?.reason
     if (reason?.code === 'scaled-down') return reason.count !== 0
     return reason?.code === 'stopped-by-user' && this.#removalOf(runner) !== undefined
@@ -114,8 +119,15 @@ export class Handoffs {
 
   /** Runs the command if that is due. Returns when to call this again. */
   review(runner: AllocationRunner, step: Step): Millis | undefined {
-    const { id, handoff } = runner.body
+    if (this.#isRemoved(runner)) this.#volumes.noteRemoval(runner.body)
     const task = this.#taskOf(runner)
+    const nextAt = this.#advance(runner, task, step)
+    if (task && !runner.isStopping) this.#volumes.noteHandoff(runner.body)
+    return nextAt
+  }
+
+  #advance(runner: AllocationRunner, task: TaskSpec | undefined, step: Step): Millis | undefined {
+    const { id, handoff } = runner.body
     const goal = task && !runner.isStopping ? this.#goalOf(runner, step.now) : undefined
     if (this.#progress.get(id)?.running !== undefined && !runner.isStopping) return undefined
     if (goal === undefined) {
@@ -131,7 +143,7 @@ export class Handoffs {
       progress.nextRunAt = step.now + settleMs
     }
     if (step.now < progress.nextRunAt) return progress.nextRunAt
-    const message = this.#obstacle(runner.body, goal)
+    const message = this.#obstacle(runner.body, goal, step.now)
     if (message !== undefined) {
       runner.setHandoff({ ...goal, state: 'pending', message })
       return step.now + this.#init.config.waitingRetryMs
@@ -170,11 +182,15 @@ export class Handoffs {
     return false
   }
 
-  /** The instance of a system job that has the turn before this one. */
-  #aheadOf({ job }: AllocationBody): Placed | undefined {
+  /** The instance of a system job that has the turn before this one. A turn lasts until the replacement is healthy. */
+  #aheadOf(own: AllocationBody, now: Millis): Placed | undefined {
     const { inventory, context } = this.#init
-    return inventory.allocationsOf(job).find(({ member, body }) => {
-      const isAhead = body.state === 'stopping' || (body.handoff && member < context.self)
+    const job = inventory.job(own.job)!
+    const deadlineMs = durationMs(job.spec.update.healthyDeadline)
+    return inventory.allocationsOf(job.id).find(({ member, body }) => {
+      const isStarting = isCurrent(job, body) && isComingUp(body, deadlineMs, now)
+      const isAhead =
+        isStarting || body.state === 'stopping' || (body.handoff && member < context.self)
       return isAhead && !isEnded(body.state) && isPresent(context.stateOf(member))
     })
   }
@@ -196,7 +212,10 @@ export class Handoffs {
     const { id, handoff } = runner.body
     const removal = this.#removalOf(runner)
     if (removal !== undefined) return removal
-    const isCancelling = handoff?.action === 'cancel' && handoff.state !== 'done'
+    const isCancelling =
+      handoff?.action === 'cancel'
+        ? handoff.state !== 'done'
+        : this.#volumes.isInRemoval(runner.body)
     if (handoff?.action === 'remove' || isCancelling) return { action: 'cancel' }
     return now < (this.#progress.get(id)?.askedUntil ?? 0) ? { action: 'restart' } : undefined
   }
@@ -210,12 +229,12 @@ export class Handoffs {
   }
 
   /** Says why the command cannot run yet. The highest instance goes first, but one that is down may never return. */
-  #obstacle(body: AllocationBody, { action }: Goal): string | undefined {
+  #obstacle(body: AllocationBody, { action }: Goal, now: Millis): string | undefined {
     const { inventory, context } = this.#init
     if (body.state !== 'running') return 'waiting for the instance to start'
     // The next agent would not know that there is something to cancel.
     if (!context.canPersist()) return 'the node cannot write to its disk'
-    const ahead = this.#isOfSystemJob(body) && this.#aheadOf(body)
+    const ahead = this.#isOfSystemJob(body) && this.#aheadOf(body, now)
     if (ahead) return `waiting for ${inventory.node(ahead.member)?.name ?? ahead.member}`
     if (action !== 'remove') return undefined
     const all = inventory.allocationsOf(body.job)

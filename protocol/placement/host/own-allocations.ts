@@ -92,7 +92,6 @@ export class OwnAllocations {
   constructor(init: OwnAllocationsInit) {
     this.#init = init
     this.#claims = new SlotClaims(init)
-    this.handoffs = new Handoffs(init)
     this.#earlierEnds = new EarlierEnds(init)
     this.records = new OwnRecords(init.context)
     this.volumes = new OwnVolumes(
@@ -101,6 +100,7 @@ export class OwnAllocations {
       this.roster,
       init.config.tombstoneTtlMs,
     )
+    this.handoffs = new Handoffs(init, this.volumes)
     this.addresses = new OwnAddresses(init.context.self, init.inventory, this.roster)
     this.#beginRequests = new BeginRequests({ ...init, self: init.context.self })
   }
@@ -340,7 +340,6 @@ export class OwnAllocations {
     this.#holdIfNotDurable(runner, now)
     const step = { ...this.#step(id, now, out), lease }
     runner.advance(step)
-    if (this.handoffs.isRemoved(runner)) this.volumes.noteRemoval(runner.body)
     const handoffAt = this.handoffs.review(runner, step)
     runner.noteRevival(() => revivalStamp(this.#init, now))
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)

@@ -24,6 +24,7 @@ import { missingDocument } from '../job/documents.ts'
 import { isExclusive, isUnderWay } from '../job/earlier-run.ts'
 import { awaitedRuns, followedBy } from '../job/followed-runs.ts'
 import type { Job } from '../job/job.ts'
+import { openHandoffOf } from '../job/open-handoff.ts'
 import { fallbackOf, provenBody, releaseOf } from '../job/proven-version.ts'
 import { securityViolation } from '../job/security-level.ts'
 import { settingsSetSince } from '../job/settings.ts'
@@ -375,6 +376,7 @@ export class Evaluator {
         .filter((each) => statusOf(each.member).type !== 'lost'),
       plan,
       moves: inventory.rebalance.movesOf(id),
+      handoff: openHandoffOf(job, inventory, (member) => statusOf(member).type === 'lost'),
       awaitedRuns: followed && awaitedRuns(job, followed, this.#otherJobs(now)),
       quarantine: quarantine && reasonOf(quarantine),
       isolated: isDryRun ? undefined : this.#isolatedBecause(job, plan, now),

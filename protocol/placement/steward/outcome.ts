@@ -13,7 +13,7 @@ import { minHealthyMs } from '../../records/job/update.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { scaledAt } from '../autoscale/finding.ts'
 import { isCurrent, type Job } from '../job/job.ts'
-import { openHandoffOf } from '../job/open-handoff.ts'
+import { runningHandoffOf } from '../job/open-handoff.ts'
 import { fallbackOf } from '../job/proven-version.ts'
 import { madeWayForUpdate } from '../job/stop-reasons.ts'
 import { progressDeadlineDefault, progressDeadlineMs, stopsFirst } from '../job/update-policy.ts'
@@ -63,7 +63,7 @@ export function findOutcome(
   if (isTried) return job.spec.update.autoPromote ? { state: 'promoted', reason: null } : undefined
   if (progressBy === undefined || now < progressBy) return undefined
   const within = job.spec.update.progressDeadline ?? progressDeadlineDefault
-  const open = openHandoffOf(job, allocations)
+  const open = runningHandoffOf(job, allocations)
   const message = `no further instance became healthy within ${within}${open ? `: ${open.text}` : ''}`
   return { state: 'failed', reason: { code: 'progress-deadline', message }, isOverdue: true }
 }

@@ -9,6 +9,7 @@ import { limits } from '../../base/limits.ts'
 import type { WhyCandidate, WhySlot, WhyView } from '../../contract/view.ts'
 import { isLive, stageOf, troubleOf, unfinishedTasks } from '../../records/allocation.ts'
 import { readReason } from '../../records/cause.ts'
+import type { OpenHandoff } from '../../records/job/handoff.ts'
 import { describeHandoff } from '../../records/job/handoff.ts'
 import { hasOnlyRuns } from '../../records/job/job.ts'
 import { add } from '../../records/job/resources.ts'
@@ -19,7 +20,6 @@ import { describeRefusal } from '../fit/feasibility.ts'
 import { nameOfNewest } from '../job/deployment.ts'
 import { holdOf, isHeld } from '../job/held-instances.ts'
 import type { Job } from '../job/job.ts'
-import { openHandoffOf } from '../job/open-handoff.ts'
 import { nodeLost } from '../job/run-end.ts'
 import { changedSettings, newValuesOf, type Setting } from '../job/settings.ts'
 import { isHashOf, withoutSettings } from '../job/spec-hash.ts'
@@ -41,6 +41,7 @@ export interface WhyFacts {
   readonly allocations: readonly Placed[]
   readonly plan: JobPlan
   readonly moves: readonly Move[]
+  readonly handoff?: OpenHandoff | undefined
   /** What the next run of a schedule waits for, if that follows other jobs. */
   readonly awaitedRuns: string | undefined
   /** Why the version is quarantined, if it is. */
@@ -133,9 +134,8 @@ export function explainJob(facts: WhyFacts, only?: number): WhyView {
   }
 }
 
-function handoffNote({ job, allocations }: WhyFacts): Reason | undefined {
-  const open = openHandoffOf(job, allocations)
-  return open && { code: 'handoff', message: open.text }
+function handoffNote({ handoff }: WhyFacts): Reason | undefined {
+  return handoff && { code: 'handoff', message: handoff.text }
 }
 
 function runsNote({ job, awaitedRuns }: WhyFacts): Reason | undefined {
@@ -252,7 +252,7 @@ export function explainSystemJob(facts: WhyFacts): WhyView {
     const candidates = [explainCandidate(member, { slot: 0 }, facts)]
     return whySlot(0, { member: undefined, state, reason }, candidates)
   })
-  const cause = facts.quarantine ?? systemNote(facts) ?? policyNote(slots)
+  const cause = facts.quarantine ?? handoffNote(facts) ?? systemNote(facts) ?? policyNote(slots)
   return {
     job: facts.job.id,
     steward: undefined,

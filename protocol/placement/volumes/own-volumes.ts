@@ -397,8 +397,22 @@ export class OwnVolumes {
   noteRemoval({ volumes = {} }: AllocationBody): void {
     for (const id of Object.values(volumes)) {
       const body = this.#volumes.get(id)
-      if (body?.needsHandoff) this.write(id, { ...body, needsHandoff: false })
+      if (body?.needsHandoff) this.write(id, { ...body, needsHandoff: false, isInRemoval: false })
     }
+  }
+
+  /** Records whether a running instance has a removal to finish or to cancel. */
+  noteHandoff({ volumes = {}, handoff }: AllocationBody): void {
+    const isInRemoval = handoff !== undefined && handoff.action !== 'restart'
+    for (const id of Object.values(volumes)) {
+      const body = this.#volumes.get(id)
+      if (body?.needsHandoff && (body.isInRemoval ?? false) !== isInRemoval)
+        this.write(id, { ...body, isInRemoval })
+    }
+  }
+
+  isInRemoval({ volumes = {} }: AllocationBody): boolean {
+    return Object.values(volumes).some((id) => this.#volumes.get(id)?.isInRemoval)
   }
 
   /** The slots over the count whose volumes are here, and whose removal has not finished. */

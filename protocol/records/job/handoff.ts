@@ -7,19 +7,18 @@ import { hasKeptVolumes } from './volume.ts'
 
 export const handoffMessageMax = 200
 
-export const handoffSchema = object(
-  {
-    /** `cancel` follows a removal that is no longer wanted. */
-    action: literal('restart', 'remove', 'cancel'),
-    /** Of a removal: how many instances remain. */
-    count: optional(natural),
-    /** `pending` until the first run has ended. `interrupted` if the instance ended during a removal. */
-    state: literal('pending', 'working', 'refused', 'done', 'interrupted'),
-    /** The last line of the command's output. */
-    message: optional(text({ max: handoffMessageMax })),
-  },
-  { keepUnknown: true },
-)
+const handoffFields = {
+  /** `cancel` follows a removal that is no longer wanted. */
+  action: literal('restart', 'remove', 'cancel'),
+  /** Of a removal: how many instances remain. */
+  count: optional(natural),
+  /** `pending` until the first run has ended. `interrupted` if the instance ended during a removal. */
+  state: literal('pending', 'working', 'refused', 'done', 'interrupted'),
+  /** The last line of the command's output. */
+  message: optional(text({ max: handoffMessageMax })),
+}
+
+export const handoffSchema = object(handoffFields, { keepUnknown: true })
 
 export type Handoff = Infer<typeof handoffSchema>
 
@@ -33,25 +32,17 @@ export function describeHandoff({ action, state, message }: Handoff): string {
   return message ? `${subject}: ${message}` : subject
 }
 
-export interface OpenHandoff extends Handoff {
-  readonly slot: number
+export const openHandoffSchema = object({
+  ...handoffFields,
+  slot: natural,
   /** For a person. */
-  readonly text: string
-}
+  text: text({ max: 1024 }),
+})
 
-interface Instance {
-  readonly slot: number
-  readonly handoff?: Handoff | undefined
-}
+export type OpenHandoff = Infer<typeof openHandoffSchema>
 
-/** Returns the handoff of the highest slot that has one. The instances of a slot are given oldest first. */
-export function openHandoff(count: number, all: readonly Instance[]): OpenHandoff | undefined {
-  const latest = [...new Map(all.map(({ slot, handoff }) => [slot, handoff]))]
-  for (const [slot, handoff] of latest.sort(([a], [b]) => b - a)) {
-    if (handoff === undefined || (handoff.state === 'interrupted' && slot < count)) continue
-    return { ...handoff, slot, text: `instance ${slot}: ${describeHandoff(handoff)}` }
-  }
-  return undefined
+export function handoffOfSlot(slot: number, handoff: Handoff): OpenHandoff {
+  return { ...handoff, slot, text: `instance ${slot}: ${describeHandoff(handoff)}` }
 }
 
 /** Whether a scale-down makes no progress. */
