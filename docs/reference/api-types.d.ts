@@ -558,6 +558,7 @@ export interface Schemas {
     priority?: number
     preempt?: boolean
     labels?: Record<string, string>
+    values?: Record<string, string>
     tasks: ReadonlyArray<{
       name: string
       process?: {
@@ -610,6 +611,7 @@ export interface Schemas {
             key?: string
             optional?: boolean
             text?: string
+            value?: string
             as?: string
             mode?: number
           }>
@@ -742,6 +744,7 @@ export interface Schemas {
     services?: ReadonlyArray<{
       name: string
       port: string
+      meshPort?: { number: number; udp?: boolean }
       listen?: number
       weight?: number
       sessionAffinity?: "client-ip"
@@ -772,6 +775,7 @@ export interface Schemas {
       revisions?: ReadonlyArray<string>
       evenUnhealthy?: boolean
       slotNames?: string
+      hostname?: string
       tags?: ReadonlyArray<string>
       aliases?: ReadonlyArray<string>
     }>
@@ -836,7 +840,13 @@ export interface Schemas {
       maxSkew?: number
     }>
     restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
-    batch?: { parallelism?: number; deadline?: string; keep?: string }
+    batch?: {
+      parallelism?: number
+      deadline?: string
+      keep?: string
+      failFast?: boolean
+      waitForImage?: boolean
+    }
     parameters?: {
       required?: ReadonlyArray<string>
       optional?: ReadonlyArray<string>
@@ -949,7 +959,14 @@ export interface Schemas {
       trouble?: string
       troubled: number
       alert?: string
-      handoff?: string
+      handoff?: {
+        action: "restart" | "remove" | "cancel"
+        count?: number
+        state: "pending" | "working" | "refused" | "done" | "interrupted"
+        message?: string
+        slot: number
+        text: string
+      }
       quarantine?: { reason: string; nodes: ReadonlyArray<string>; retryAt?: number }
       images?: Record<string, string>
       mixedImages?: string
@@ -1092,6 +1109,7 @@ export interface Schemas {
         priority?: number
         preempt?: boolean
         labels?: Record<string, string>
+        values?: Record<string, string>
         tasks: ReadonlyArray<{
           name: string
           process?: {
@@ -1144,6 +1162,7 @@ export interface Schemas {
                 key?: string
                 optional?: boolean
                 text?: string
+                value?: string
                 as?: string
                 mode?: number
               }>
@@ -1276,6 +1295,7 @@ export interface Schemas {
         services?: ReadonlyArray<{
           name: string
           port: string
+          meshPort?: { number: number; udp?: boolean }
           listen?: number
           weight?: number
           sessionAffinity?: "client-ip"
@@ -1306,6 +1326,7 @@ export interface Schemas {
           revisions?: ReadonlyArray<string>
           evenUnhealthy?: boolean
           slotNames?: string
+          hostname?: string
           tags?: ReadonlyArray<string>
           aliases?: ReadonlyArray<string>
         }>
@@ -1370,7 +1391,13 @@ export interface Schemas {
           maxSkew?: number
         }>
         restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
-        batch?: { parallelism?: number; deadline?: string; keep?: string }
+        batch?: {
+          parallelism?: number
+          deadline?: string
+          keep?: string
+          failFast?: boolean
+          waitForImage?: boolean
+        }
         parameters?: {
           required?: ReadonlyArray<string>
           optional?: ReadonlyArray<string>
@@ -1460,7 +1487,14 @@ export interface Schemas {
     trouble?: string
     troubled: number
     alert?: string
-    handoff?: string
+    handoff?: {
+      action: "restart" | "remove" | "cancel"
+      count?: number
+      state: "pending" | "working" | "refused" | "done" | "interrupted"
+      message?: string
+      slot: number
+      text: string
+    }
     quarantine?: { reason: string; nodes: ReadonlyArray<string>; retryAt?: number }
     images?: Record<string, string>
     mixedImages?: string
@@ -1603,6 +1637,7 @@ export interface Schemas {
       priority?: number
       preempt?: boolean
       labels?: Record<string, string>
+      values?: Record<string, string>
       tasks: ReadonlyArray<{
         name: string
         process?: {
@@ -1655,6 +1690,7 @@ export interface Schemas {
               key?: string
               optional?: boolean
               text?: string
+              value?: string
               as?: string
               mode?: number
             }>
@@ -1787,6 +1823,7 @@ export interface Schemas {
       services?: ReadonlyArray<{
         name: string
         port: string
+        meshPort?: { number: number; udp?: boolean }
         listen?: number
         weight?: number
         sessionAffinity?: "client-ip"
@@ -1817,6 +1854,7 @@ export interface Schemas {
         revisions?: ReadonlyArray<string>
         evenUnhealthy?: boolean
         slotNames?: string
+        hostname?: string
         tags?: ReadonlyArray<string>
         aliases?: ReadonlyArray<string>
       }>
@@ -1881,7 +1919,13 @@ export interface Schemas {
         maxSkew?: number
       }>
       restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
-      batch?: { parallelism?: number; deadline?: string; keep?: string }
+      batch?: {
+        parallelism?: number
+        deadline?: string
+        keep?: string
+        failFast?: boolean
+        waitForImage?: boolean
+      }
       parameters?: {
         required?: ReadonlyArray<string>
         optional?: ReadonlyArray<string>
@@ -2242,6 +2286,7 @@ export interface Schemas {
       priority?: number
       preempt?: boolean
       labels?: Record<string, string>
+      values?: Record<string, string>
       tasks: ReadonlyArray<{
         name: string
         process?: {
@@ -2294,6 +2339,7 @@ export interface Schemas {
               key?: string
               optional?: boolean
               text?: string
+              value?: string
               as?: string
               mode?: number
             }>
@@ -2426,6 +2472,7 @@ export interface Schemas {
       services?: ReadonlyArray<{
         name: string
         port: string
+        meshPort?: { number: number; udp?: boolean }
         listen?: number
         weight?: number
         sessionAffinity?: "client-ip"
@@ -2456,6 +2503,7 @@ export interface Schemas {
         revisions?: ReadonlyArray<string>
         evenUnhealthy?: boolean
         slotNames?: string
+        hostname?: string
         tags?: ReadonlyArray<string>
         aliases?: ReadonlyArray<string>
       }>
@@ -2520,7 +2568,13 @@ export interface Schemas {
         maxSkew?: number
       }>
       restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
-      batch?: { parallelism?: number; deadline?: string; keep?: string }
+      batch?: {
+        parallelism?: number
+        deadline?: string
+        keep?: string
+        failFast?: boolean
+        waitForImage?: boolean
+      }
       parameters?: {
         required?: ReadonlyArray<string>
         optional?: ReadonlyArray<string>
@@ -4421,6 +4475,7 @@ export interface Schemas {
         priority?: number
         preempt?: boolean
         labels?: Record<string, string>
+        values?: Record<string, string>
         tasks: ReadonlyArray<{
           name: string
           process?: {
@@ -4473,6 +4528,7 @@ export interface Schemas {
                 key?: string
                 optional?: boolean
                 text?: string
+                value?: string
                 as?: string
                 mode?: number
               }>
@@ -4605,6 +4661,7 @@ export interface Schemas {
         services?: ReadonlyArray<{
           name: string
           port: string
+          meshPort?: { number: number; udp?: boolean }
           listen?: number
           weight?: number
           sessionAffinity?: "client-ip"
@@ -4635,6 +4692,7 @@ export interface Schemas {
           revisions?: ReadonlyArray<string>
           evenUnhealthy?: boolean
           slotNames?: string
+          hostname?: string
           tags?: ReadonlyArray<string>
           aliases?: ReadonlyArray<string>
         }>
@@ -4699,7 +4757,13 @@ export interface Schemas {
           maxSkew?: number
         }>
         restart?: { attempts?: number; window?: string; delay?: string; delayMax?: string }
-        batch?: { parallelism?: number; deadline?: string; keep?: string }
+        batch?: {
+          parallelism?: number
+          deadline?: string
+          keep?: string
+          failFast?: boolean
+          waitForImage?: boolean
+        }
         parameters?: {
           required?: ReadonlyArray<string>
           optional?: ReadonlyArray<string>

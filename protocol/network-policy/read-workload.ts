@@ -133,7 +133,10 @@ export function portNamed(
 
 function serviceEntrances(view: ClusterView, { id, tasks, services }: JobSpec): Entrance[] {
   return services.flatMap((service) => {
-    const target = portNamed(tasks, service.port)
+    const { meshPort } = service
+    const target: TaskPort | undefined =
+      portNamed(tasks, service.port) ??
+      (meshPort && { name: '', protocol: meshPort.udp ? 'udp' : 'tcp', inside: meshPort.number })
     const port = listenPortOf(tasks, service)
     if (target === undefined || port === undefined) return []
     return entrancesAt(view, serviceIn(id, service.name), { port, target }, service.nodePort)

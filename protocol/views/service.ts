@@ -5,7 +5,7 @@ import { lowerBound } from '../base/list.ts'
 import { remembered } from '../base/remembered.ts'
 import { withPrefix } from '../base/sorted-keys.ts'
 import { byPort, nodePortOwner } from '../commands/node-ports.ts'
-import type { EndpointView, ServiceView } from '../contract/service.ts'
+import type { EndpointView, ServiceHost, ServiceView } from '../contract/service.ts'
 import { addressBook } from '../discovery/address-book.ts'
 import type { AddressRange } from '../discovery/address-range.ts'
 import { type OfferedService, serviceView } from '../discovery/service-index.ts'
@@ -89,8 +89,29 @@ export function viewService(name: string, sources: ServiceSources): ServiceView 
   return {
     ...serviceView(name, address, withDocument(offered, document, inventory), all),
     ...(external.length > 0 && { external }),
-    ...(hasHosts && { hosts: hostsOf(name, sources) }),
+    ...(hasHosts && {
+      hosts: { ...namedInstances(name, endpoints, sources), ...hostsOf(name, sources) },
+    }),
   }
+}
+
+/** The instances that their slots do not describe: those with a `hostname` or a `meshPort`. */
+function namedInstances(
+  name: string,
+  endpoints: readonly EndpointView[],
+  { inventory, range }: ServiceSources,
+): { [name: string]: ServiceHost } {
+  const named = endpoints.flatMap(({ job, allocation, healthy: isHealthy }) => {
+    const { services } = inventory.job(job)!.spec
+    const { hostname, meshPort, slotNames } = services.find(
+      (it) => serviceIn(job, it.name) === name,
+    )!
+    if (slotNames === undefined || (hostname ?? meshPort) === undefined) return []
+    const { slot, address: own } = inventory.allocation(allocation)!.body
+    const address = own ?? inventory.index(addressBook).slotAddress(job, slot, range())
+    return address ? [[hostname ?? `${slotNames}-${slot}`, { address, isHealthy }]] : []
+  })
+  return Object.fromEntries(named)
 }
 
 function distinct(endpoints: readonly EndpointView[]): EndpointView[] {
@@ -158,8 +179,10 @@ function endpointOf(
   { member, body }: Placed,
   inventory: Inventory,
 ): EndpointView | undefined {
-  const host = inventory.mesh.hostOf({ member, body })
-  const port = servedPortOf({ spec, proven }, service, body)
+  const meshPort = Object.hasOwn(body.ports, service.port) ? undefined : service.meshPort
+  const nodeHost = inventory.mesh.hostOf({ member, body })
+  const host = meshPort && nodeHost ? body.address : nodeHost
+  const port = meshPort?.number ?? servedPortOf({ spec, proven }, service, body)
   if (host === undefined || port === undefined || !leadsTo(service, body)) return undefined
   const healthy = isServing(body) || (service.evenUnhealthy === true && !spec.labels[stackLabel])
   return {

@@ -212,6 +212,7 @@ export const features = {
           {},
           { batch: { parallelism: 1 } },
           { restart: { attempts: 0 } },
+          { restart: { attempts: 0 }, batch: { failFast: false, waitForImage: true } },
         ),
       },
     ],

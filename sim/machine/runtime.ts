@@ -365,7 +365,7 @@ function keyOf(allocation: AllocationId, task: string): string {
 
 function failure(id: number, definite: boolean): Event {
   const [code, detail] = definite
-    ? ['start-failed', 'the engine refused']
+    ? [id % 2 === 0 ? 'image-missing' : 'start-failed', 'the engine refused']
     : ['engine-unreachable', 'the engine hung up before it answered']
   return { type: 'effect-failed', id, code: code!, detail: detail!, definite }
 }

@@ -144,4 +144,18 @@ images('a registry that is not available costs no attempt', () => {
   assert.is(only!.body.tasks[0]!.reason, null)
 })
 
+images('with waitForImage, a failed pull costs no attempt', () => {
+  const app = new App({ type: 'batch', restart: { attempts: 0 }, batch: { waitForImage: true } })
+  app.agents.startRefusal = { code: 'image-missing', detail: 'no such tag' }
+  app.submit({}, 600 * second)
+  assert.match(app.view.why('app').slots[0].reason, /no such tag/)
+  app.agents.startRefusal = undefined
+  app.agents.advance(301 * second)
+  const all = app.view.allocations({ job: 'app' })
+  assert.equal(
+    all.map(({ state, body }) => [state, body.tries]),
+    [['running', 1]],
+  )
+})
+
 images.run()

@@ -107,16 +107,16 @@ function membersOf(
   if (slotNames === undefined) return hosts === undefined ? {} : { members: hosts }
   const slots = Object.keys(slotNames).flatMap((job) => view.slots(job))
   const healthy = new Set(endpoints.flatMap((each) => (each.healthy ? [each.allocation] : [])))
+  const named = new Set(
+    Object.values(hosts ?? {}).flatMap((it) => (it.isHealthy ? it.address : [])),
+  )
   const members = slots.flatMap(({ job, slot, address, endpoints: ports }) => {
     if (address === undefined) return []
     const [first] = ports
     const own = first && ownAddressOf(view, first.allocation, endpoints)
-    return [
-      [
-        `${slotNames[job]}-${slot}`,
-        { address: own ?? address, isHealthy: healthy.has(first?.allocation ?? '') },
-      ],
-    ]
+    // An instance with a second name is listed once.
+    const isHealthy = healthy.has(first?.allocation ?? '') && !named.has(own ?? address)
+    return [[`${slotNames[job]}-${slot}`, { address: own ?? address, isHealthy }]]
   })
   return { members: { ...Object.fromEntries(members), ...hosts } }
 }

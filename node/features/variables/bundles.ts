@@ -71,11 +71,14 @@ export function filesOf(
   { files }: DirectorySpec,
   bundles: Bundles,
   fill: (text: string) => string,
+  values: { readonly [name: string]: string } = {},
 ): Map<string, MountedFile> {
   const found = new Map<string, MountedFile>()
   for (const source of files) {
-    const { text, as, mode = 0o644 } = source
-    const entries = text === undefined ? entriesOf(source, bundles) : [[as!, fill(text)] as const]
+    const { text, value: key = '', as, mode = 0o644 } = source
+    const current = Object.hasOwn(values, key) ? values[key] : undefined
+    const entries =
+      text === undefined ? entriesOf(source, bundles) : [[as!, current ?? fill(text)] as const]
     for (const [name, value] of entries) {
       const path = plainPathOf(name)
       // Names that begin with two dots are those of the directory's own versions.

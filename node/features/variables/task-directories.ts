@@ -30,7 +30,7 @@ export function updateDirectories(root: string, placed: PlacedTask): void {
 
 function contentOf(directory: DirectorySpec, placed: PlacedTask): DirectoryContent {
   return {
-    files: filesOf(directory, placed.bundles ?? {}, textFiller(placed)),
+    files: filesOf(directory, placed.bundles ?? {}, textFiller(placed), placed.values),
     group: directory.group,
     user: directory.user,
     mountPoints: mountsWithin(directory, placed.task.docker!),

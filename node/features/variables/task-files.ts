@@ -45,7 +45,7 @@ const retryMs = 5000
 const settleMs = 10_000
 
 export interface TaskFilesInit {
-  readonly view: () => Pick<ClusterView, 'variable' | 'secret'>
+  readonly view: () => Pick<ClusterView, 'variable' | 'secret' | 'specs'>
   readonly secrets: Pick<Secrets, 'valueOf' | 'open' | 'renewed' | 'accountOf'>
   readonly runtimes: Pick<Runtime, 'signal' | 'writeTexts'>
   /** Tells the agents of a machine apart. */
@@ -107,7 +107,8 @@ export class TaskFiles {
           )
         : this.#read(document)
     }
-    return { ...placed, documents, bundles: readBundles(docker, read) }
+    const values = usesValues(placed) ? this.#init.view().specs(placed.job)?.spec.values : undefined
+    return { ...placed, documents, values, bundles: readBundles(docker, read) }
   }
 
   readonly #read: ReadDocument = ({ kind, name }) => {
@@ -230,6 +231,8 @@ export class TaskFiles {
     const isSettled = performance.now() >= signalsFrom
     const secretFiles = this.#secretFiles
     const placed = this.complete(placedNow())
+    // The files of a job that is being deleted stay as they are.
+    if (usesValues(placed) && this.#init.view().specs(placed.job) === undefined) return
     updateDirectories(secretFiles.placeOfDirectories(ref), placed)
     placed.requireInstances?.()
     const texts = textsOf(placed)
@@ -251,6 +254,10 @@ export class TaskFiles {
 
 function isFollowing({ placed: { task } }: Pick<Watched, 'placed'>): boolean {
   return task.files?.some(followsChanges) || hasLiveDirectories(task.docker)
+}
+
+function usesValues({ task }: PlacedTask): boolean {
+  return (task.docker?.directories ?? []).some(({ files }) => files.some(({ value }) => value))
 }
 
 function refOf({ allocation, task }: PlacedTask): TaskRef {

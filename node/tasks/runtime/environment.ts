@@ -70,6 +70,8 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
   readonly documents?: OwnValues
   /** The same for its bundles. */
   readonly bundles?: { readonly [name: string]: Bundle }
+  /** The current `values` of its job. */
+  readonly values?: { readonly [name: string]: string } | undefined
   /** The environment variables that come from its bundles. */
   readonly bundleVariables?: OwnValues
   /** Values that must not appear in the error of a start. */

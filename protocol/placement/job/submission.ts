@@ -103,9 +103,12 @@ function checkServices(job: JobSpec, path: string, complain: Complain): void {
     return `${each.name} ${listen ?? each.port} ${listen && isUdp(tasks, each)}`
   })
   services.forEach(({ name, port, slotNames, nodePort, routes }, i) => {
-    if (nodePort !== undefined && (isUdp(tasks, { port }) || !listenPortOf(tasks, services[i]!)))
+    if (
+      nodePort !== undefined &&
+      (isUdp(tasks, services[i]!) || !listenPortOf(tasks, services[i]!))
+    )
       complain(join(path, `services[${i}].nodePort`), 'is only for a TCP port that has `listen`')
-    if (isUdp(tasks, { port }) && routes?.some((route) => route.port === undefined))
+    if (isUdp(tasks, services[i]!) && routes?.some((route) => route.port === undefined))
       complain(
         join(path, `services[${i}].routes`),
         'must each have a port, since the service is for UDP',

@@ -97,6 +97,15 @@ export function onStartFailed(
   return onEnded(failed, { exitCode: null, reason: run.restartCause ?? reason }, rule, now)
 }
 
+const pullRetryMaxMs = 300_000
+
+/** For a batch with `waitForImage`. */
+export function onPullFailed(run: TaskRun, { code, detail }: EffectFailed, now: Millis): TaskRun {
+  const delayMs = Math.min(registryRetryMs * 2 ** run.pullFailures, pullRetryMaxMs)
+  const counted = { ...run, pullFailures: run.pullFailures + 1 }
+  return startPutOff(counted, now + delayMs, startFailure(code, detail))
+}
+
 /** A runtime has more error codes than the catalogue. The rare ones become a fact of `start-failed`. */
 function startFailure(code: string, message: string): Reason {
   if (Object.hasOwn(startCodes, code)) return { code, message } as Reason

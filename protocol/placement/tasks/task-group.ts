@@ -19,6 +19,7 @@ import type { RunStep } from './step.ts'
 import {
   type EndFacts,
   onExited,
+  onPullFailed,
   onStarted,
   onStartFailed,
   onStopped,
@@ -126,6 +127,8 @@ export class TaskGroup {
   get failure(): Reason | null {
     const givenUp = this.#runs.find((run) => run.hasGivenUp)
     if (givenUp === undefined) return null
+    const waitsForOthers = this.#owner.spec?.batch?.failFast === false
+    if (waitsForOthers && this.#runs.some((run) => isMain(run) && run.mayRun)) return null
     const { name, reason } = givenUp.status
     return { code: 'task-failed', task: name, message: `${name}: ${reason ?? 'gave up'}` }
   }
@@ -203,10 +206,15 @@ export class TaskGroup {
   /** Returns how many tries were counted for a start that did not get as far as the task. */
   onEffectFailed(event: EffectFailed, now: Millis): number {
     const start = this.#runs.find((run) => run.starting === event.id)
-    const untried = start && wasNeverTried(event) ? triesOfStart(start, this.#runs) : 0
+    const waitsForImage = event.code === 'image-missing' && this.#owner.spec?.batch?.waitForImage
+    const untried =
+      start && (waitsForImage || wasNeverTried(event)) ? triesOfStart(start, this.#runs) : 0
     this.#update(
       (run) => run === start,
-      (run) => onStartFailed(run, event, this.#endFacts(run), now),
+      (run) =>
+        waitsForImage
+          ? onPullFailed(run, event, now)
+          : onStartFailed(run, event, this.#endFacts(run), now),
     )
     this.#update(
       (run) => run.stopping === event.id,

@@ -63,6 +63,7 @@ export interface TaskRun {
   /** When the turn of a last task has come. Its `stopGrace` counts from then. */
   readonly turnAt: Millis | null
   readonly stopFailures: number
+  readonly pullFailures: number
   /** Why the task has to be stopped and started again, which counts as a failure. */
   readonly restartCause: Reason | null
   readonly hasGivenUp: boolean
@@ -108,6 +109,7 @@ export function taskOf(job: JobSpec | undefined, status: TaskStatus): TaskRun {
     retryAt: null,
     turnAt: null,
     stopFailures: 0,
+    pullFailures: 0,
     restartCause: null,
     // An earlier agent may have left before it could end the allocation. Then this one does it.
     hasGivenUp: status.state === 'exited' && status.reason !== null,

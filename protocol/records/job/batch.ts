@@ -1,6 +1,6 @@
 /** How a batch is worked off. All fields came later, so none has a default in the schema (see update.ts). */
 import { limits } from '../../base/limits.ts'
-import { described, integer, join, object, optional, refine } from '../../base/schema.ts'
+import { boolean, described, integer, join, object, optional, refine } from '../../base/schema.ts'
 import { duration, durationMs } from './duration.ts'
 
 /** Whoever waits for the end of a job has to see it. */
@@ -23,6 +23,16 @@ export const batchSchema = refine(
         'are kept, up to 10,000 instances in total.',
       optional(duration),
       '72h',
+    ),
+    failFast: described(
+      'Whether a main task that has failed for good stops the other main tasks of its instance. Default: true.',
+      optional(boolean()),
+      false,
+    ),
+    waitForImage: described(
+      'Retries a failed image pull on the same node, with up to 5 minutes between tries. It costs no attempt.',
+      optional(boolean()),
+      true,
     ),
   }),
   ({ keep }, path, complain) => {

@@ -94,6 +94,11 @@ export const jobSchema = refine(
       withDefault(dictionary(text({ max: 256 }), 64), {}),
       { team: 'checkout' },
     ),
+    values: described(
+      "Texts for the files in a container's `directories`. An edit updates the files, and restarts nothing.",
+      optional(dictionary(text({ max: 16_384 }), 64)),
+      { mode: 'read-only' },
+    ),
     tasks: described(
       'The processes and containers of one instance. They share a node, and run concurrently unless they have a ' +
         '`role`. A batch instance finishes when all but its sidecars have exited.',
@@ -264,7 +269,7 @@ export const jobSchema = refine(
     if (new Set(ports).size < ports.length)
       complain(join(path, 'tasks'), 'must not use a port name twice')
     job.services.forEach((service, i) => {
-      if (!ports.includes(service.port))
+      if (!ports.includes(service.port) && service.meshPort === undefined)
         complain(join(path, `services[${i}].port`), 'names no port of the tasks')
     })
   },

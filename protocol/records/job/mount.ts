@@ -112,6 +112,11 @@ const fileSourceSchema = refine(
       optional(argument),
       'port={starling.containerPort.http}\n',
     ),
+    value: described(
+      "The name of one of the job's `values`. While that is set, it replaces `text`.",
+      optional(text({ min: 1, max: 63 })),
+      'mode',
+    ),
     as: described(
       'The relative file path for `text` or `key`.',
       optional(innerPath),
@@ -123,7 +128,9 @@ const fileSourceSchema = refine(
       0o400,
     ),
   }),
-  ({ variable, secret, text, key, as }, path, complain) => {
+  ({ variable, secret, text, value, key, as }, path, complain) => {
+    if (value !== undefined && text === undefined)
+      complain(`${path}.text`, 'is required with value')
     if ([variable, secret, text].filter((each) => each !== undefined).length !== 1)
       complain(path, 'must have exactly one of variable, secret and text')
     if (text !== undefined && as === undefined) complain(`${path}.as`, 'is required with text')

@@ -152,6 +152,17 @@ export const serviceSchema = object({
     'web',
   ),
   port: described("The name of a task's port.", shortName, 'http'),
+  meshPort: described(
+    'Reaches instances that lack the named `port` at their own mesh IP. So a running job gets a new service ' +
+      'port without a restart.',
+    optional(
+      object({
+        number: described('The port in the container.', integer(1, 65_535), 8080),
+        udp: described('Uses UDP instead of TCP.', optional(boolean()), true),
+      }),
+    ),
+    { number: 8080 },
+  ),
   listen: described(
     "The port on the service's virtual IP. The default is the `container` port, then 80 for a port named `http` or " +
       '443 for `https`, then the fixed `host` port. Without any of these, the service has no virtual IP.',
@@ -206,6 +217,11 @@ export const serviceSchema = object({
     optional(text({ min: 1, max: 63, pattern: /^[a-z0-9-]+$/, hint: 'must be a DNS label' })),
     'pg',
   ),
+  hostname: described(
+    'With `slotNames`, the DNS name of a single instance below its headless Kubernetes Service.',
+    optional(text({ min: 1, max: 63, pattern: /^[a-z0-9-]+$/, hint: 'must be a DNS label' })),
+    'primary',
+  ),
   tags: described(
     'Tags for service discovery clients. The ingress reads those that start with `traefik.`. They can have the ' +
       'placeholders `slot`, `allocation`, `instance`, `node`, `port.NAME` and `label.NAME`.',
@@ -259,13 +275,17 @@ const usualPorts: { readonly [name: string]: number } = { http: 80, https: 443 }
 /** The port at the address of the service, or undefined if the service has no address. */
 export function listenPortOf(
   tasks: readonly TaskSpec[],
-  { port: name, listen }: Pick<ServiceSpec, 'port' | 'listen'>,
+  { port: name, listen, meshPort }: Pick<ServiceSpec, 'port' | 'listen' | 'meshPort'>,
 ): number | undefined {
   const port = tasks.flatMap(({ ports }) => ports).find((each) => each.name === name)
-  return listen ?? port?.container ?? usualPorts[name] ?? port?.host
+  return listen ?? port?.container ?? meshPort?.number ?? usualPorts[name] ?? port?.host
 }
 
-export function isUdp(tasks: readonly TaskSpec[], { port }: Pick<ServiceSpec, 'port'>): boolean {
+export function isUdp(
+  tasks: readonly TaskSpec[],
+  { port, meshPort }: Pick<ServiceSpec, 'port' | 'meshPort'>,
+): boolean {
+  if (meshPort?.udp) return true
   return tasks.some(({ ports }) =>
     ports.some((each) => each.name === port && each.protocol === 'udp'),
   )

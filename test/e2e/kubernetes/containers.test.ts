@@ -1,4 +1,5 @@
 /** What only real containers can show of a pod: shared processes, and the logs that a collector finds. */
+import Docker from 'dockerode'
 import * as assert from 'uvu/assert'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { suiteInsideEngine } from '../beds/engine.ts'
@@ -87,6 +88,58 @@ containers('a projected token for another audience is valid only for that', asyn
   }
   assert.is(await userFor(['vault']), 'system:serviceaccount:default:default')
   assert.is(await userFor(), undefined)
+})
+
+async function podWhen(name, isWanted) {
+  let pod = {}
+  const look = async () => {
+    pod = await cluster.agents[0].get(`${pods}/${name}`)
+    return isWanted(pod.status)
+  }
+  await until(look, `${name}: ${isWanted}`, boundMs, 200)
+  return pod
+}
+
+containers('a container outlives a failed one, and sees a new annotation', async () => {
+  const fieldRef = { fieldPath: "metadata.annotations['go']" }
+  const waiting = container(
+    'wait',
+    'until [ -s /d/go ]; do sleep 0.1; done; cat /d/go; echo "[$GO]"',
+    {
+      volumeMounts: [{ name: 'd', mountPath: '/d' }],
+      env: [{ name: 'GO', valueFrom: { fieldRef } }],
+    },
+  )
+  await create('step', {
+    restartPolicy: 'Never',
+    volumes: [{ name: 'd', downwardAPI: { items: [{ path: 'go', fieldRef }] } }],
+    containers: [container('main', 'exit 3'), waiting],
+  })
+  const pod = await podWhen(
+    'step',
+    ({ containerStatuses: all }) => all?.[0].state.terminated && all[1].started,
+  )
+  const metadata = { name: 'step', annotations: { go: '{starling.node}' } }
+  const answer = await cluster.agents[0].request('PUT', `${pods}/step`, { ...pod, metadata })
+  assert.ok(answer.ok, await answer.text())
+  const { status } = await podWhen('step', ({ phase }) => phase === 'Failed')
+  assert.equal(
+    status.containerStatuses.map(({ state }) => state.terminated.exitCode),
+    [3, 0],
+  )
+  await logMatches('step', 'wait', /^\{starling.node\}\[\]\n$/)
+})
+
+containers('a pod that never restarts waits for its image', async () => {
+  const late = { image: 'local/late:1', imagePullPolicy: 'Never' }
+  await create('late', { restartPolicy: 'Never', containers: [container('main', 'true', late)] })
+  const { status } = await podWhen(
+    'late',
+    ({ containerStatuses: all }) => all?.[0].state.waiting?.message,
+  )
+  assert.is(status.phase, 'Pending')
+  await new Docker().getImage(bed.image).tag({ repo: 'local/late', tag: '1' })
+  await podWhen('late', ({ phase }) => phase === 'Succeeded')
 })
 
 containers.run()

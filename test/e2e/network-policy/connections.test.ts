@@ -300,6 +300,32 @@ async function listedRows(api: string, client: Row[1], other: Row[1]): Promise<R
   ]
 }
 
+policies('a new Service reaches an undeclared port of a pod, and restarts nothing', async () => {
+  const create = (plural, name, spec, labels) =>
+    bed.send('POST', `/api/v1/namespaces/default/${plural}`, { metadata: { name, labels }, spec })
+  const selector = { app: 'bare' }
+  const { spec } = deployment('api').spec.template
+  await create('pods', 'bare', { ...spec, hostname: 'b-0', subdomain: 'peers' }, selector)
+  const [bare, far] = [await bed.running('bare.pod'), await bed.running('blog/far')]
+  await create('services', 'bare', { selector, ports: [{ port: 8000, targetPort: 81 }] })
+  await create('services', 'peers', { selector, clusterIP: 'None', ports: [{ port: 90 }] })
+  const service = `${await bed.addressOf('bare')}:8000`
+  await bed.expect([['undeclared port', far.from, service, true]], true)
+  for (const name of ['b-0.peers', 'peers'])
+    await says(
+      bed.agent(1),
+      `exec blog/far -- nslookup -type=a ${name}.default.svc.cluster.local`,
+      new RegExp(bare.ip),
+    )
+  const { items } = await bed.agent(1).get('/v1/jobs/bare.pod/allocations')
+  assert.equal(
+    items.map(({ id }) => id),
+    [bare.allocation.id],
+  )
+  for (const path of ['pods/bare', 'services/bare', 'services/peers'])
+    await bed.send('DELETE', `/api/v1/namespaces/default/${path}`)
+})
+
 policies('Kubernetes shows the address of a pod, and its NetworkPolicies hold', async () => {
   const create = (path: string, kind: string, metadata: object, spec?: object) =>
     bed.send('POST', `/api/v1/${path}`, { apiVersion: 'v1', kind, metadata, spec })

@@ -160,7 +160,10 @@ function write(state: State, object: KubeObject, held: HeldPod | undefined): Pla
   if (owner?.object.kind === 'Pod') {
     // The node is a part of the wish only if the client has named it at first.
     const spec = owner.object.spec.nodeName ? object.spec : without(object.spec, 'nodeName')
-    return planWorkload(state, { ...object, spec }, owner)
+    const plan = planWorkload(state, { ...object, spec }, owner)
+    if (isEqual(spec, owner.object.spec)) return plan
+    const warning = 'a change of spec restarts all containers of the pod, possibly on another node'
+    return { ...plan, warnings: [...(plan.warnings ?? []), warning] }
   }
   const message = 'Forbidden: this pod is an instance of a job. Change its workload instead'
   if (!isEqual(object.spec.containers, held.object.spec.containers))

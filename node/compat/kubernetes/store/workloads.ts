@@ -99,10 +99,20 @@ export function translate(
     revisions,
     mayTake,
     hasMesh: state.view.meshSetting()?.isOn === true,
+    hasPodAddresses: () => previous !== undefined && hasPodAddresses(state, previous.id),
     olderNode: (feature) => state.olderNode(feature),
     volumesOf: (id) => state.view.specs(id)?.spec.volumes,
     isIdle: (id) => isIdle(state.view.job(id)),
   })
+}
+
+/** Some engines give no addresses, although the mesh is on. */
+function hasPodAddresses(state: State, job: string): boolean {
+  if (!state.view.meshSetting()?.isOn) return false
+  state.requireJobs([job])
+  return state.view
+    .allocations({ job })
+    .every((each) => each.state !== 'running' || each.body.address !== undefined)
 }
 
 /** A volume outlives its job, so the next workload that names its claim would otherwise get an empty one. */

@@ -5,7 +5,7 @@ import { accountKind } from '../../../cluster/identity/account-bundle.ts'
 import type { Draft } from './draft.ts'
 import type { Fields } from './fields.ts'
 import { jobIdOf } from './names.ts'
-import { nameOf, objectsOf, type Pod } from './pod.ts'
+import { nameOf, objectsOf, type Pod, runningJob } from './pod.ts'
 
 const usualPlace = '/var/run/secrets/kubernetes.io/serviceaccount'
 
@@ -24,8 +24,8 @@ export function accountBundle(pod: Pod) {
 }
 
 /** A change of the account must replace no pod, so it counts only from the next template on. */
-function runningTasks({ around, hash }: Pod) {
-  return around.previous?.tasks[0]?.revision === hash ? around.previous.tasks : undefined
+function runningTasks(pod: Pod) {
+  return runningJob(pod)?.tasks
 }
 
 /** Returns the directory with the token, unless the container is to have none, or mounts something else there. */

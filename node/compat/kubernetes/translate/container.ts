@@ -3,8 +3,8 @@ import { withoutPlaceholders } from '../../../../protocol/records/job/placeholde
 import { loginsOf } from './account.ts'
 import { type DockerDraft, type TaskDraft, unlessEmpty } from './draft.ts'
 import { needsExpansion, readEnvironment } from './environment.ts'
-import type { Fields } from './fields.ts'
-import { type Pod, readNetwork } from './pod.ts'
+import type { Fields, Labels } from './fields.ts'
+import { type Pod, readNetwork, runningJob } from './pod.ts'
 import type { PodPorts } from './ports.ts'
 import { readLifecycle, readProbes } from './probes.ts'
 import { readResources } from './resources.ts'
@@ -44,7 +44,7 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
   container.ignore('terminationMessagePolicy', 'the last lines are in the log', 'File')
   return {
     ...{ name: container.required('name'), ...roleOf(container, spec), docker },
-    env: unlessEmpty({ ...env, ...awaitedBy(pod) }),
+    env: unlessEmpty({ ...asAtStart(env, container, pod), ...awaitedBy(pod) }),
     withoutEnv: withoutEnv(spec),
     resources,
     checks: unlessEmpty(readProbes(container, ports)),
@@ -54,6 +54,14 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
     ),
     revision: pod.hash,
   }
+}
+
+/** A new label or annotation of a bare pod does not change its environment. */
+function asAtStart(env: Labels, container: Fields, pod: Pod): NonNullable<TaskDraft['env']> {
+  const running = runningJob(pod)?.tasks.find(({ name }) => name === container.text('name'))
+  if (pod.kind !== 'Pod' || running === undefined) return env
+  const kept = Object.entries(running.env).filter(([name]) => Object.hasOwn(env, name))
+  return { ...env, ...Object.fromEntries(kept) }
 }
 
 function readInput(container: Fields): DockerDraft {

@@ -1,9 +1,12 @@
 /** What a pod may be told about itself, by `fieldRef` and `resourceFieldRef`. The texts may have placeholders. */
 
+import { fingerprint } from '../../../../protocol/base/hash.ts'
+import type { FileSource } from '../../../../protocol/records/job/mount.ts'
 import { slotsWithAddress } from '../../../../protocol/records/job/service.ts'
 import { accountNameOf } from './account.ts'
+import type { Draft } from './draft.ts'
 import type { Fields, Labels } from './fields.ts'
-import { containersOf, type Pod } from './pod.ts'
+import { containersOf, hasNewAgents, type Pod, runningJob } from './pod.ts'
 import { amountOf, inUnits, limitOf, requestOf } from './resources.ts'
 
 /** `source` has one of the two references. Returns undefined if there is no value to tell. */
@@ -12,10 +15,25 @@ export function downwardValue(source: Fields, container: Fields, pod: Pod): stri
   return resourceValue(source.child('resourceFieldRef'), container, pod)
 }
 
+const mapPath = /^metadata\.(labels|annotations)(?:\['(.*)'\])?$/
+
+/** The labels and annotations of a bare pod can change while it runs, so their files follow the job's `values`. */
+export function downwardFile(item: Fields, pod: Pod): Draft<FileSource> | undefined {
+  const text = downwardValue(item, pod.spec.list('containers')[0] ?? item, pod)
+  const [path, map, key] = mapPath.exec(item.child('fieldRef').text('fieldPath') ?? '') ?? []
+  const running = runningJob(pod)
+  const hasValues = running ? running.values !== undefined : hasNewAgents(pod, 'hasNeighbours')
+  if (path === undefined || pod.kind !== 'Pod' || !hasValues)
+    return text === undefined ? undefined : { text }
+  const value = `${map}-${fingerprint(path)}`
+  pod.needs.values.set(value, fromMap(pod.metadata.labels(map!), key))
+  return { text: '', value }
+}
+
 function fieldValue(reference: Fields, pod: Pod): string | undefined {
   reference.accept('apiVersion')
   const path = reference.required('fieldPath')
-  const [, map, key] = /^metadata\.(labels|annotations)(?:\['(.*)'\])?$/.exec(path) ?? []
+  const [, map, key] = mapPath.exec(path) ?? []
   if (map !== undefined) return fromMap(map === 'labels' ? pod.labels : pod.annotations, key)
   if (/^status\.podIPs?$/.test(path)) return addressOf(reference, pod)
   const values = new Map([

@@ -76,7 +76,12 @@ const keepMinSeconds = 60
 function batch(spec: Fields, name: string): Shape {
   const template = spec.child('template')
   template.child('spec').oneOf('restartPolicy', 'Never', 'OnFailure')
-  spec.accept('selector', 'manualSelector', 'podReplacementPolicy')
+  spec.accept('selector', 'manualSelector')
+  spec.ignore(
+    'podReplacementPolicy',
+    'Starling decides when a pod is replaced',
+    'TerminatingOrFailed',
+  )
   for (const name of ['podFailurePolicy', 'successPolicy', 'maxFailedIndexes'])
     spec.ignore(name, 'each completion is retried until it succeeds or its backoffLimit is reached')
   const parallelism = spec.integer('parallelism') ?? 1

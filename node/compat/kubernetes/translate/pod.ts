@@ -20,6 +20,8 @@ export interface Surroundings {
   readonly mayTake?: boolean
   /** The mesh is on, so each pod has its own address. */
   readonly hasMesh?: boolean
+  /** Whether all running pods of the workload have their own addresses. */
+  readonly hasPodAddresses?: () => boolean
   /** Returns the name of a node whose agent could not read a job with a newer field. */
   readonly olderNode?: (feature?: 'hasNeighbours') => string | undefined
   /** What the workload was last translated to. */
@@ -56,6 +58,7 @@ export interface Pod {
   readonly annotations: Labels
   /** The same labels for each earlier template. */
   readonly earlier: readonly LabelledRevision[]
+  readonly metadata: Fields
   readonly spec: Fields
   /** The spec of the workload. For a bare pod it is the same as `spec`. */
   readonly owner: Fields
@@ -63,7 +66,12 @@ export interface Pod {
   readonly count: number
   readonly around: Surroundings
   /** What the parts have found out that the job needs. */
-  readonly needs: { hasSlotAddresses: boolean; hasOwnAddress: boolean; readonly awaited: string[] }
+  readonly needs: {
+    readonly values: Map<string, string>
+    hasSlotAddresses: boolean
+    hasOwnAddress: boolean
+    readonly awaited: string[]
+  }
 }
 
 /** Returns the objects of a kind in the order of their names, so that the job does not depend on who lists them. */
@@ -73,8 +81,18 @@ export function objectsOf({ around }: Pick<Pod, 'around'>, kind: string): Fields
 }
 
 /** False outside a cluster, as for `starling convert`. */
-export function hasNewAgents({ around: { olderNode } }: Pod): boolean {
-  return olderNode !== undefined && olderNode() === undefined
+export function hasNewAgents({ around: { olderNode } }: Pod, feature?: 'hasNeighbours'): boolean {
+  return olderNode !== undefined && olderNode(feature) === undefined
+}
+
+/** Returns the job that this template was translated to before. Its pods may be running. */
+export function runningJob({ around: { previous }, hash }: Pod): JobSpec | undefined {
+  return previous?.tasks[0]?.revision === hash ? previous : undefined
+}
+
+/** Whether `hostname` and `subdomain` make a DNS name. */
+export function mayHaveDnsName(pod: Pod): boolean {
+  return pod.kind === 'Pod' && pod.type === 'service' && hasNewAgents(pod, 'hasNeighbours')
 }
 
 /** Whether an earlier release has translated this template without the field. Its pods are not replaced for that. */
@@ -149,7 +167,8 @@ export function checkPod(pod: Pod): void {
   const { spec } = pod
   spec.ignore('dnsPolicy', dns, 'ClusterFirst', 'ClusterFirstWithHostNet')
   spec.ignore('dnsConfig', dns)
-  spec.ignore('subdomain', 'only the pods of a StatefulSet have their own DNS names')
+  if (mayHaveDnsName(pod)) spec.accept('subdomain')
+  else spec.ignore('subdomain', 'only StatefulSets, and Pods that always restart, have DNS names')
   spec.ignore('setHostnameAsFQDN', '`hostname -f` prints the whole name', false)
   for (const name of ['hostPID', 'hostIPC']) spec.ignore(name, namespaces, false)
   if (wantsSharedProcesses(pod) && containersOf(spec).length > 1) {

@@ -12,8 +12,8 @@ export interface PodPort {
   readonly name: string
   readonly number: number
   readonly protocol: Protocol
-  /** The name of the container that has it. */
-  readonly owner: string
+  /** The name of the container that has it. Without one, it is reached only at the pod's own address. */
+  readonly owner: string | undefined
   readonly host?: number | undefined
 }
 
@@ -58,7 +58,12 @@ export class PodPorts {
     return all.find((port) => port?.protocol === protocol)
   }
 
-  add(number: number, protocol: Protocol, owner: string, wish: Partial<PodPort> = {}): PodPort {
+  add(
+    number: number,
+    protocol: Protocol,
+    owner: string | undefined,
+    wish: Partial<PodPort> = {},
+  ): PodPort {
     const port = { name: `${protocol.toLowerCase()}-${number}`, number, protocol, owner, ...wish }
     this.#ports.push(port)
     return port

@@ -4,7 +4,7 @@ import type { FileSource } from '../../../../protocol/records/job/mount.ts'
 import { audiencePrefix } from '../../../cluster/identity/account-bundle.ts'
 import { accountAudience } from '../../../cluster/identity/account-token.ts'
 import { accountBundle } from './account.ts'
-import { downwardValue } from './downward.ts'
+import { downwardFile } from './downward.ts'
 import type { Draft } from './draft.ts'
 import type { Fields } from './fields.ts'
 import type { Pod } from './pod.ts'
@@ -34,7 +34,7 @@ export function projectedFiles(volume: Fields, pod: Pod): File[] | undefined {
 
 /** `secretField` is where a secret has its name. */
 function filesOf(source: Fields, secretField: string, pod: Pod): File[] {
-  const { namespace, spec } = pod
+  const { namespace } = pod
   if (source.child('serviceAccountToken').isThere)
     return tokenFile(source.child('serviceAccountToken'), pod)
   if (source.child('downwardAPI').isThere)
@@ -43,8 +43,8 @@ function filesOf(source: Fields, secretField: string, pod: Pod): File[] {
       .list('items')
       .flatMap((item) => {
         const [as, mode] = [item.required('path'), item.integer('mode')]
-        const text = downwardValue(item, spec.list('containers')[0] ?? item, pod)
-        return text === undefined ? [] : [{ text, as, mode }]
+        const file = downwardFile(item, pod)
+        return file === undefined ? [] : [{ ...file, as, mode }]
       })
   const isSecret = source.child('secret').isThere
   const reference = source.child(isSecret ? 'secret' : 'configMap')
@@ -66,8 +66,7 @@ function filesOf(source: Fields, secretField: string, pod: Pod): File[] {
 
 function tokenFile(source: Fields, pod: Pod): File[] {
   const as = source.required('path')
-  // The token ends with its pod.
-  source.accept('expirationSeconds')
+  source.ignore('expirationSeconds', 'the token is valid until its pod ends')
   const audience = source.text('audience') || accountAudience
   const key = audience === accountAudience ? 'token' : audiencePrefix + audience
   return [{ ...accountBundle(pod), key, as }]

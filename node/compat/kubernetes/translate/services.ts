@@ -6,7 +6,7 @@ import { type ServiceSpec, slotsWithAddress } from '../../../../protocol/records
 import type { JsonObject } from '../../shared/json.ts'
 import type { Draft } from './draft.ts'
 import { Fields, type Labels, noRemarks, type Remarks } from './fields.ts'
-import { nameOf, objectsOf, type Pod } from './pod.ts'
+import { hasNewAgents, mayHaveDnsName, nameOf, objectsOf, type Pod } from './pod.ts'
 import { type PodPort, type PodPorts, type Protocol, protocolOf } from './ports.ts'
 
 interface ServicePort {
@@ -154,12 +154,14 @@ export function servicesOf(pod: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
     if (hasSlots) pod.needs.hasSlotAddresses = true
     const slotNames = hasSlots ? pod.name.replaceAll('.', '-').slice(0, 59) : undefined
     const { name, slot, revisions, manner } = service
+    const isSubdomain = hasSlots && mayHaveDnsName(pod) && pod.spec.text('subdomain') === name
     return offeredPorts(service, pod, ports).map((port) => ({
       name,
       ...port,
       slot,
       revisions,
       slotNames,
+      hostname: isSubdomain ? pod.spec.text('hostname') : undefined,
       ...manner,
     }))
   })
@@ -194,15 +196,12 @@ function selectedSlot(selector: Labels, labels: Labels): number | 'all' | 'none'
 }
 
 /**
- * A port is published when its pod starts, so a new one replaces the pods. Those that a Service has asked for earlier
- * stay until the template changes, so that no other change of a Service does that. A batch gets no new port, since it
- * would do its work a second time.
+ * A port is published when its pod starts, so without the mesh a new one replaces the pods. Those that a Service has
+ * asked for earlier stay until the template changes, so that no other change of a Service does that. A batch gets no
+ * new port, since it would do its work a second time.
  */
-function addPorts(
-  wanted: readonly ServicePort[],
-  { spec, around, hash, type }: Pod,
-  ports: PodPorts,
-): void {
+function addPorts(wanted: readonly ServicePort[], pod: Pod, ports: PodPorts): void {
+  const { spec, around, hash, type } = pod
   const tasks = around.previous?.tasks.filter(({ revision }) => revision === hash) ?? []
   const had = tasks
     .flatMap((task) => task.ports)
@@ -211,21 +210,19 @@ function addPorts(
       protocol: protocol === 'udp' ? ('UDP' as const) : ('TCP' as const),
     }))
   const owner = spec.list('containers')[0]
-  const isFixed = type === 'batch' && tasks.length > 0
-  const numbered = [...had, ...(isFixed ? [] : wanted)].filter(
-    ({ target }) => typeof target === 'number',
-  )
+  const numbered = [...had, ...wanted].filter(({ target }) => typeof target === 'number')
   numbered.sort(
     (a, b) =>
       Number(a.target) - Number(b.target) || a.protocol.charCodeAt(0) - b.protocol.charCodeAt(0),
   )
   for (const { target, protocol } of numbered) {
     if (owner === undefined || ports.find(target, protocol)) continue
-    ports.add(Number(target), protocol, owner.required('name'))
-    if (
-      tasks.length > 0 &&
-      !had.some((each) => each.target === target && each.protocol === protocol)
-    )
+    const isLate =
+      tasks.length > 0 && !had.some((each) => each.target === target && each.protocol === protocol)
+    const isOnMesh = isLate && isReachedOnMesh(pod)
+    if (isLate && !isOnMesh && type === 'batch') continue
+    ports.add(Number(target), protocol, isOnMesh ? undefined : owner.required('name'))
+    if (isLate && !isOnMesh)
       owner.warn(
         'ports',
         `lacks the port ${target} that a Service targets, so the pods are replaced once: declare it to avoid that`,
@@ -233,8 +230,21 @@ function addPorts(
   }
 }
 
+function isReachedOnMesh(pod: Pod): boolean {
+  const mayBe = !pod.spec.flag('hostNetwork') && hasNewAgents(pod, 'hasNeighbours')
+  return mayBe && pod.around.hasPodAddresses?.() === true
+}
+
+/** A new template publishes the port. The old pods still need the `meshPort` during its rollout. */
+function targetOf({ name, number, protocol, owner }: PodPort, pod: Pod): Draft<ServiceSpec> {
+  const wasOnMesh = pod.around.previous?.services.some((it) => it.meshPort?.number === number)
+  if (owner !== undefined && !(wasOnMesh && isReachedOnMesh(pod))) return { port: name }
+  return { port: name, meshPort: { number, udp: protocol === 'UDP' || undefined } }
+}
+
 /** Clients of a headless service connect to the pods' own ports, whichever it lists. */
-function offeredPorts(service: Service, { spec }: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
+function offeredPorts(service: Service, pod: Pod, ports: PodPorts): Draft<ServiceSpec>[] {
+  const { spec } = pod
   const found = service.ports.flatMap(({ port, target, protocol, nodePort }) => {
     const own = ports.find(target, protocol)
     if (own === undefined)
@@ -247,8 +257,8 @@ function offeredPorts(service: Service, { spec }: Pod, ports: PodPorts): Draft<S
         )
     return own === undefined ? [] : [{ own, listen: port, nodePort }]
   })
-  const whole = (own: PodPort) => ({ port: own.name, listen: own.number })
-  if (!service.isHeadless) return found.map(({ own, ...at }) => ({ port: own.name, ...at }))
+  const whole = (own: PodPort) => ({ ...targetOf(own, pod), listen: own.number })
+  if (!service.isHeadless) return found.map(({ own, ...at }) => ({ ...targetOf(own, pod), ...at }))
   if (ports.all.length === 0)
     spec
       .list('containers')[0]

@@ -38,9 +38,14 @@ export function readVolumes(pod: Pod): PodVolumes {
     const name = nameOf(template)
     template.accept('apiVersion', 'kind', 'status')
     template.child('metadata').accept('labels', 'annotations', 'namespace', 'creationTimestamp')
-    return [name, { own: { name, size: reservedFor(name, template.child('spec'), pod) } }] as const
+    return [name, { own: { name, size: sizeOfTemplate(name, template, pod) } }] as const
   })
   return new Map<string, PodVolume>([...volumes, ...claimed])
+}
+
+function sizeOfTemplate(name: string, template: Fields, pod: Pod): number {
+  template.child('spec').ignore('volumeName', 'a claim from a template gets a new volume')
+  return reservedFor(name, template.child('spec'), pod)
 }
 
 /** A pod may name one claim twice. */
@@ -63,8 +68,8 @@ function readVolume(volume: Fields, pod: Pod): PodVolume {
     return { readOnly: source.flag('readOnly'), ...claimed(source, pod) }
   if (kind === 'ephemeral') {
     const template = source.child('volumeClaimTemplate')
-    template.accept('metadata')
-    return { own: { name, keep: 'none', size: reservedFor(name, template.child('spec'), pod) } }
+    template.ignore('metadata', 'an ephemeral volume has no claim object')
+    return { own: { name, keep: 'none', size: sizeOfTemplate(name, template, pod) } }
   }
   volume.refuse(
     kind,

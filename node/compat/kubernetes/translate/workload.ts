@@ -11,7 +11,14 @@ import { type JobDraft, type TaskDraft, unlessEmpty } from './draft.ts'
 import { Fields, type Labels, noRemarks, type Remark, type Remarks } from './fields.ts'
 import { type Shape, shapeOf } from './kinds.ts'
 import { jobIdOf, podNamePattern, templateHash, workloadKinds } from './names.ts'
-import { checkPod, containersOf, type Pod, type Surroundings } from './pod.ts'
+import {
+  checkPod,
+  containersOf,
+  hasNewAgents,
+  type Pod,
+  runningJob,
+  type Surroundings,
+} from './pod.ts'
 import { PodPorts } from './ports.ts'
 import { readRollout } from './rollout.ts'
 import { readPriority, readScheduling } from './scheduling.ts'
@@ -46,7 +53,12 @@ export function translateWorkload(workload: JsonObject, around: Surroundings): T
   }
   const shape = shapeOf(kind, object, names.name)
   const pod = podOf(shape, names, around)
-  const draft = { id: jobIdOf(kind, names.namespace, names.name), ...shape.job, ...readPod(pod) }
+  const draft = {
+    id: jobIdOf(kind, names.namespace, names.name),
+    ...shape.job,
+    ...readPod(pod),
+    batch: shape.job.batch && { ...shape.job.batch, ...failureRules(pod) },
+  }
   object.child('spec').finish()
   const labels = Object.fromEntries(
     Object.entries(pod.labels).filter(([key]) => !unknownLabel.test(key)),
@@ -56,6 +68,14 @@ export function translateWorkload(workload: JsonObject, around: Surroundings): T
   const checked = check(submittedJobSchema, draft)
   if (checked.ok) return { ...told, job: checked.value }
   return { ...told, job: undefined, refusals: checked.issues.map((each) => asRemark(each, pod)) }
+}
+
+/** A template keeps the rules that it began with, because a changed batch would be tried again. */
+function failureRules(pod: Pod): JobDraft['batch'] {
+  const before = runningJob(pod)?.batch
+  if (before) return { failFast: before.failFast, waitForImage: before.waitForImage }
+  if (!hasNewAgents(pod, 'hasNeighbours')) return undefined
+  return { failFast: pod.spec.text('restartPolicy') === 'OnFailure', waitForImage: true }
 }
 
 /** A service names at most 16 revisions, the present one among them. */
@@ -85,9 +105,10 @@ function podOf(
     ...{ ...names, podName: podNamePattern(kind, name, hash), hash, spec, owner, around, earlier },
     labels: { ...plain(metadata.labels('labels')), ...added },
     annotations: { ...plain(metadata.labels('annotations')), ...indexIn(added) },
+    metadata,
     type: job.type,
     count: job.count ?? 1,
-    needs: { hasSlotAddresses: false, hasOwnAddress: false, awaited: [] },
+    needs: { hasSlotAddresses: false, hasOwnAddress: false, awaited: [], values: new Map() },
   }
 }
 
@@ -131,6 +152,7 @@ function readPod(pod: Pod): JobDraft {
   checkPod(pod)
   return {
     ...{ tasks, volumes: unlessEmpty(volumes), services: unlessEmpty(services) },
+    values: unlessEmpty(Object.fromEntries(needs.values)),
     slotAddresses:
       needs.hasSlotAddresses ||
       needs.hasOwnAddress ||
