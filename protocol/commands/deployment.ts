@@ -3,7 +3,7 @@
 import { isSameContent, type Value } from '../base/value.ts'
 import { hasCanaries, newestVersionOf } from '../placement/job/deployment.ts'
 import { areSameImages } from '../placement/job/images.ts'
-import { type Job, jobVersion } from '../placement/job/job.ts'
+import { isCurrent, type Job, jobVersion } from '../placement/job/job.ts'
 import { type JobVersion, releaseOf } from '../placement/job/proven-version.ts'
 import { changedSettings, givenValues, newValuesOf } from '../placement/job/settings.ts'
 import { kinds } from '../records/kinds.ts'
@@ -76,6 +76,12 @@ function rollBack(command: CommandOf<'roll-back-job'>, facts: Facts): Outcome {
   const earlier = version === null ? lastProven(job, facts) : versionNamed(version, job, facts)
   if (earlier === undefined)
     return { problem: refusal('not-found', missing(id, version, versionsOf(job, facts))) }
+  if (undoesProgramUpgrade(job, earlier, facts)) {
+    const advice = 'use `starling install --upgrade --set version=VERSION`, which checks the step'
+    return {
+      problem: refusal('invalid', `${id} cannot roll back to another program version: ${advice}`),
+    }
+  }
   const spec = { ...earlier.spec, count: job.count }
   // A restart is a new version with the same content. Instances that it has not replaced yet stay as they are.
   const endsRestart =
@@ -85,6 +91,21 @@ function rollBack(command: CommandOf<'roll-back-job'>, facts: Facts): Outcome {
   const wasHealthy = provenVersions(job, facts).some((each) => each.version === earlier.version)
   const returnsTo = wasHealthy && { returnsTo: earlier.version }
   return writeSpec(spec, job, facts, { restarted: null, images: earlier.images, ...returnsTo })
+}
+
+/** The new program may have changed the data. Only packages that list their safe steps write `package.previous`. */
+function undoesProgramUpgrade(job: Job, earlier: Known, facts: Facts): boolean {
+  const programOf = ({ spec }: Known): string | undefined =>
+    spec.labels['package.version']?.replace(/-\d+$/, '')
+  if (programOf(earlier) === programOf(newestVersionOf(job))) return false
+  const hasWorked =
+    job.spec.type === 'system'
+      ? facts.allocationsOf(job.id).some(({ body }) => body.proven && isCurrent(job, body))
+      : isThrough(job, facts)
+  return (
+    hasWorked &&
+    versionsOf(job, facts).some(({ spec }) => spec.labels['package.previous'] !== undefined)
+  )
 }
 
 function isSame(a: Known, b: Known, { count }: Job): boolean {
