@@ -40,7 +40,8 @@ function startProblem(wanted: JobSpec, { volumes }: Facts): Problem | undefined 
   if (wanted.count >= needed) return undefined
   return refusal(
     'invalid',
-    `${wanted.id} has the data of ${needed} instances, but the count is ${wanted.count}. Run or install it with a count of ${needed}, or delete the volumes that it no longer needs`,
+    `${wanted.id} has the data of ${needed} instances, but the count is ${wanted.count}. ` +
+      `Run or install it with a count of ${needed}, or delete the volumes that it no longer needs`,
   )
 }
 

@@ -1,9 +1,9 @@
 /** Decides whether a folder, a job, an address or a port is one that a rule names. */
 
 import { remembered } from '../base/remembered.ts'
+import { meets, requirementsOf } from '../records/job/label-match.ts'
 import { anyFolder, type Peer, type PortRange } from '../records/job/network.ts'
 import { contains, type Ipv4Range, overlaps, parseAddress } from '../records/mesh-range.ts'
-import { meets, requirementsOf } from './labels.ts'
 import type { Folder, TaskPort, Workload } from './workload.ts'
 
 /** `own` is the folder of the job that has the rule. */

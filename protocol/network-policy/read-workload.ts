@@ -7,12 +7,12 @@ import { type AllocationBody, isEnded } from '../records/allocation.ts'
 import { instanceFlags } from '../records/instance-flags.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { folderOf, jobOfRun } from '../records/job/job-id.ts'
+import { policyLabelsOf } from '../records/job/label-match.ts'
 import { listenPortOf, portInside, portsOfSlot, serviceIn } from '../records/job/service.ts'
 import { isPublished } from '../records/job/task.ts'
 import { entriesOf, hashOfKey } from '../records/kept.ts'
 import { kinds } from '../records/kinds.ts'
 import { parseAddress } from '../records/mesh-range.ts'
-import { policyLabelsOf } from './labels.ts'
 import { restrictionsOf } from './restrictions.ts'
 import type {
   Entrance,

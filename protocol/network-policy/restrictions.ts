@@ -6,11 +6,11 @@
 import type { Value } from '../base/value.ts'
 import type { JobSpec } from '../records/job/job.ts'
 import { folderOf, foldersOf } from '../records/job/job-id.ts'
+import { meets, policyLabelsOf } from '../records/job/label-match.ts'
 import type { NetworkRules, PortRange, Rule } from '../records/job/network.ts'
 import { isPublished } from '../records/job/task.ts'
 import { kinds } from '../records/kinds.ts'
 import { type NetworkPolicy, topFolder, unreadablePolicy } from '../records/network-policy.ts'
-import { meets, policyLabelsOf } from './labels.ts'
 
 export interface PolicyRecords {
   record(key: string): { readonly body: Value } | undefined

@@ -1,6 +1,6 @@
 /** What network policies need to know about a job: its labels, its restrictions, and all ways to reach it. */
 import type { JobId } from '../base/id.ts'
-import type { Labels } from './labels.ts'
+import type { Labels } from '../records/job/label-match.ts'
 import type { Restrictions } from './restrictions.ts'
 
 export type Protocol = 'tcp' | 'udp'

@@ -7,7 +7,7 @@ import { apiTypes } from './api-types.ts'
 import { cliReference } from './cli-reference.ts'
 import { codesReference } from './codes-reference.ts'
 import { jobReference } from './job-reference.ts'
-import { kubernetesFieldsReference } from './kubernetes-fields/reference.ts'
+import { kubernetesFieldsReference } from './kubernetes-reference.ts'
 import { limitsReference } from './limits-reference.ts'
 
 export const generatedFiles: { readonly [path: string]: () => string | Promise<string> } = {

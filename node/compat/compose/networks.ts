@@ -3,7 +3,7 @@
  * nothing as long as they only connect. Those that keep something apart become network policies, which need the mesh.
  */
 import { check } from '../../../protocol/base/schema.ts'
-import { jobNameLabel } from '../../../protocol/network-policy/labels.ts'
+import { jobNameLabel } from '../../../protocol/records/job/label-match.ts'
 import type { NetworkRules, Peer } from '../../../protocol/records/job/network.ts'
 import { aliasSchema } from '../../../protocol/records/job/service.ts'
 import { childrenOf, type Entries, type Field, warnOf } from '../shared/field.ts'

@@ -1,9 +1,9 @@
 /** Finds the jobs that `neighbours` rules connect. Indexes keep that independent of the number of other jobs. */
 import type { JobId } from '../../base/id.ts'
 import { remembered } from '../../base/remembered.ts'
-import { meets, policyLabelsOf, requirementsOf } from '../../network-policy/labels.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { folderOf } from '../../records/job/job-id.ts'
+import { meets, policyLabelsOf, requirementsOf } from '../../records/job/label-match.ts'
 import { excludes, type NeighbourRule } from '../../records/job/neighbours.ts'
 import type { Requirement } from '../../records/job/network.ts'
 import type { Job } from '../job/job.ts'

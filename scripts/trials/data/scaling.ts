@@ -32,10 +32,7 @@ const services = {
   cassandra: {
     options: `--set disk=1024 --set heap=512 --set 'java=${frugalJava}'`,
     library: 'cassandra-driver==3.30.1',
-    async checkShrunk(bed) {
-      const status = await bed.say('package run cassandra status')
-      assert.deepEqual(status.match(/^[UD][NLJM]\b/gm), ['UN', 'UN', 'UN'])
-    },
+    checkShrunk: (bed) => requireRing(bed, 3),
   },
 } satisfies Record<string, Service>
 
@@ -52,6 +49,7 @@ export async function tryScaling(name: keyof typeof services): Promise<boolean> 
     await bed.say('mesh on --wait')
     await step('install', () => bed.say(`install ${name} ${options} ${patience}`))
     await step('scale to 4', () => bed.say(`scale ${name} 4 --wait ${patience}`))
+    if (name === 'cassandra') await requireRing(bed, 4)
     // Only data that is created now is certain to be on the fourth instance, too.
     const wrap = [
       ...bed.network.options.wrap(0),
@@ -75,6 +73,11 @@ export async function tryScaling(name: keyof typeof services): Promise<boolean> 
     client?.kill()
     await bed.stop()
   }
+}
+
+async function requireRing(bed: Bed, count: number): Promise<void> {
+  const status = await bed.say('package run cassandra status')
+  assert.deepEqual(status.match(/^[UD?][NLJM]\b/gm), Array(count).fill('UN'), status)
 }
 
 async function running({ first }: Bed, name: string): Promise<Allocation[]> {

@@ -1,5 +1,5 @@
 /** The labels of namespaces, by which network policies select folders. */
-import type { Labels } from '../../../../protocol/network-policy/labels.ts'
+import type { Labels } from '../../../../protocol/records/job/label-match.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { documentOf, documentsOf } from './documents.ts'
 import { namespaceOf } from './state.ts'

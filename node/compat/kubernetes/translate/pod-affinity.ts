@@ -1,7 +1,7 @@
 /** Reads pod affinity, pod anti-affinity and topology spread as `neighbours` rules. */
 import { clamp } from '../../../../protocol/base/integer.ts'
 import { limits } from '../../../../protocol/base/limits.ts'
-import { jobNameLabel } from '../../../../protocol/network-policy/labels.ts'
+import { jobNameLabel } from '../../../../protocol/records/job/label-match.ts'
 import { excludes, type NeighbourRule } from '../../../../protocol/records/job/neighbours.ts'
 import type { Requirement } from '../../../../protocol/records/job/network.ts'
 import type { Draft } from './draft.ts'

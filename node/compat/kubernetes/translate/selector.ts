@@ -1,5 +1,5 @@
 /** Reads a label selector as conditions on the labels of jobs. */
-import { requirementsOf } from '../../../../protocol/network-policy/labels.ts'
+import { requirementsOf } from '../../../../protocol/records/job/label-match.ts'
 import type { Requirement } from '../../../../protocol/records/job/network.ts'
 import type { Fields } from './fields.ts'
 

@@ -1,7 +1,7 @@
-/** Decides whether the labels of a job or a folder meet the conditions of a network policy. */
-import type { JobSpec } from '../records/job/job.ts'
-import { jobOfRun } from '../records/job/job-id.ts'
-import type { Requirement } from '../records/job/network.ts'
+/** Decides whether the labels of a job or a folder meet the conditions of a selector. */
+import type { JobSpec } from './job.ts'
+import { jobOfRun } from './job-id.ts'
+import type { Requirement } from './network.ts'
 
 export interface Labels {
   readonly [key: string]: string

@@ -1,9 +1,9 @@
 /** What operators and tools rely on: watches, ingress classes, certificates and finalizers. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { ingressesIn } from '../../../../../node/compat/kubernetes/store/ingresses.ts'
-import { readRoutingTable } from '../../../../../node/features/ingress/table/read.ts'
-import { service, World, workload } from '../world.ts'
+import { ingressesIn } from '../../../../node/compat/kubernetes/store/ingresses.ts'
+import { readRoutingTable } from '../../../../node/features/ingress/table/read.ts'
+import { service, World, workload } from './world.ts'
 
 const test = suite('kubernetes/requests of operators')
 const shop = '/api/v1/namespaces/shop'

@@ -1,10 +1,13 @@
 /** The page that says what becomes of each field of a Kubernetes workload. */
-import { code, page, table } from '../markdown.ts'
-import { type Finding, probeFields } from './probe.ts'
+
+import { type Finding, probeFields } from './kubernetes-fields/probe.ts'
+import { code, page, table } from './markdown.ts'
 
 const introduction = [
-  'Each field of the schema is set in a sample workload, which is then translated. An *honoured* field changes the job, ' +
-    'with the [differences](../compatibility/kubernetes.md#workloads) that the guide lists. An *accepted* field does not. ' +
+  'Each field of the schema is set in a sample workload, which is then translated. ' +
+    'An *honoured* field changes the job, ' +
+    'with the [differences](../compatibility/kubernetes.md#workloads) that the guide lists. ' +
+    'An *accepted* field does not. ' +
     'A *warned* field gets a `Warning` header, and a *refused* one gets 422, unless its value is the default. ' +
     'The last three outcomes also cover the fields below a field.',
   'The pod is that of a Deployment. A bare Pod also honours `subdomain` if it always restarts, and ' +
