@@ -14,7 +14,7 @@ const [own, first, last] = ['10.0.0.2:7000', '10.0.0.1:7000', '10.0.0.3:7000']
 function start(
   peers: readonly string[],
   hasJoined: boolean,
-  { isLeaving = false, lost = 'lost', files = {} } = {},
+  { isLeaving = false, lost = 'lost', files = {}, slot = peers.indexOf(own) } = {},
 ): { seeds?: string; told: string; rack: string } {
   const directory = mkdtempSync(join(tmpdir(), 'starling-cassandra-'))
   const volume = join(directory, 'volume')
@@ -37,7 +37,13 @@ function start(
       mkdirSync(join(directory, path, '..'), { recursive: true })
       writeFileSync(join(directory, path), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
     }
-    const env = { PATH: process.env.PATH, VOLUME_DATA: volume, HOST: '10.0.0.2' }
+    const env = {
+      PATH: process.env.PATH,
+      VOLUME_DATA: volume,
+      HOST: '10.0.0.2',
+      STARLING_ADVERTISED: '10.0.0.2',
+      STARLING_SLOT: String(slot),
+    }
     const ports = { PORT_STORAGE: '7000', PORT_CQL: '9042' }
     const options = { cwd: directory, env: { ...env, ...ports }, encoding: 'utf8' } as const
     const { stdout: told, stderr, status } = spawnSync('sh', ['start.sh'], options)
@@ -52,6 +58,10 @@ function start(
 
 cassandra('the first node of all is its own seed', () => {
   assert.is(start([own], false).seeds, own)
+})
+
+cassandra('no other node founds a cluster, although it knows of no peer yet', () => {
+  assert.is.not(start([own], false, { slot: 2 }).seeds, own)
 })
 
 cassandra('one that joins asks the others, and takes the place of one that is lost', () => {

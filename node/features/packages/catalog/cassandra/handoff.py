@@ -33,9 +33,12 @@ def mode():
 
 
 def await_all_nodes():
-    for state, address in re.findall(r"^([UD?][NLJM]) +(\S+)", nodetool("status"), re.MULTILINE):
+    """Returns the size of the ring."""
+    ring = re.findall(r"^([UD?][NLJM]) +(\S+)", nodetool("status"), re.MULTILINE)
+    for state, address in ring:
         if state != "UN":
             end(WAITING, f"node {address} is {'joining or leaving' if state[0] == 'U' else 'down'}")
+    return len(ring)
 
 
 def await_decommission():
@@ -69,7 +72,9 @@ def remove(count):
         end(DONE, "the node is decommissioned")
     if now != "DECOMMISSION_FAILED":
         require_enough_nodes(int(count))
-        await_all_nodes()
+        size = await_all_nodes()
+        if size <= int(count):
+            end(REFUSED, f"the ring has only {size} nodes")
     failure = re.findall(r"^(?:error|nodetool): (.*)", LOG.read_text(), re.MULTILINE)
     log.truncate(0)
     command = ["sh", "leave.sh", "decommission", "--force"]

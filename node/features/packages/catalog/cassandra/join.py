@@ -30,6 +30,9 @@ def known_to(place):
 while True:
     clients, own = places("cql")
     try:
+        # Nodes that join at once choose the same tokens, and one of them drops out of the ring.
+        if own < int(os.environ["STARLING_SLOT"]):
+            raise OSError("not all of them are placed")
         known = [known_to(place) for place in clients[:own] or clients[1:2]]
         break
     except (NoHostAvailable, DriverException, OSError) as error:

@@ -2,7 +2,8 @@
 # seeds begin without any.
 set -eu
 mine=$STARLING_ADVERTISED:$PORT_STORAGE
-others=$(sed -n 's/^storage=//p' peers | tr , '\n' | grep -vxF "$mine" | paste -sd , -)
+others() { sed -n 's/^storage=//p' peers | tr , '\n' | grep -vxF "$mine" | paste -sd , -; }
+others=$(others)
 
 # A node that has left cannot come back with its data. It has left if the others know of no node besides themselves.
 if [ -e "$VOLUME_DATA/leaving" ]; then
@@ -26,9 +27,9 @@ printf 'dc=datacenter1\nrack=%s\n' "$(cat "$VOLUME_DATA/rack" 2> /dev/null || ec
 lost=
 if [ -e "$VOLUME_DATA/joined" ]; then
   seeds=$mine${others:+,$others}
-elif [ "$others" ]; then
-  seeds=$others
+elif [ "$others" ] || [ "$STARLING_SLOT" != 0 ]; then
   lost=$(bin/python3 join.py)
+  seeds=$(others)
 else
   seeds=$mine
 fi
