@@ -241,7 +241,8 @@ api('a watch tells only what is new, and misses no deletion at another agent', a
   assert.equal(told, ['DELETED deleted', 'DELETED left', 'ADDED new'])
   await untilAgreed(cluster.agents)
   await there.follow(b(), maps, () => there.objects.has('new'))
-  assert.equal([...there.objects.keys()], ['stays', 'new'])
+  // That agent may lack the deleted object. It then answers 410, and the client lists again.
+  assert.equal([...there.objects.keys()].sort(), ['new', 'stays'])
   assert.not(there.events.some(({ object }) => object.metadata.name === 'never'))
   const ancient = new Informer({ items: [], metadata: { resourceVersion: '1' } })
   await ancient.follow(b(), maps, () => ancient.events.length > 0)
