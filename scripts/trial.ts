@@ -31,6 +31,7 @@ import { trySimulatedHistories } from './trials/linearizable/simulated.ts'
 import { tryLinearizable } from './trials/linearizable/trial.ts'
 import { tryMesh } from './trials/mesh/trial.ts'
 import { tryMesos } from './trials/mesos/trial.ts'
+import { tryOperator } from './trials/operator/trial.ts'
 import { tryOperators } from './trials/operators/trial.ts'
 import { tryOutlets } from './trials/outlets/trial.ts'
 import { tryPackage } from './trials/packages.ts'
@@ -95,6 +96,7 @@ const trials = {
   'linearizable-sim': () =>
     trySimulatedHistories(Number(process.env.SEED ?? 1), Number(process.env.SEEDS ?? 1000)),
   leaders: tryLeaders,
+  operator: () => tryOperator(Number(process.env.SEED ?? 1)),
   operators: tryOperators,
   services: tryServices,
 }
@@ -178,6 +180,9 @@ kubectl: a real kubectl works with five agents and a Docker engine, and goes on 
   root, and takes the program that $KUBECTL names, or the one on the PATH. $ONLY selects stories by a pattern.
 rbac: kubectl and helm try roles, bindings and service accounts, also from within a pod. It needs root, docker, a
   kubectl of 1.28 or later that is linked statically ($KUBECTL), and helm ($HELM).
+operator: two pods of an operator on controller-runtime go through 20 faults from $SEED (1), on three machines with the
+  mesh on. After each it must converge, and its informer caches must equal a new list at every agent. It needs root,
+  docker, nft, WireGuard, curl, openssl and Go. $ONLY selects faults by a pattern, as in "pause|partition".
 operators: the operator of dask-kubernetes and a kopf operator with webhooks run as pods on three machines. Their agent
   is killed, and then their node is lost. It needs root, docker, openssl, micromamba and Debian's python3 with pip, and
   keeps the programs in .starling/clients/.
