@@ -82,6 +82,12 @@ export function kubernetesDoor(
   const serve = async (app: FastifyInstance): Promise<void> => {
     useFormat(app, format, onError)
     api.closeWith(app)
+    // Fastify adds a charset, and controller-runtime compares the type exactly.
+    app.addHook('onSend', (_request, reply, _payload, done) => {
+      if (reply.getHeader('content-type') === 'application/json; charset=utf-8')
+        reply.header('content-type', 'application/json')
+      done()
+    })
     for (const url of paths) {
       app.route({
         method: 'GET',

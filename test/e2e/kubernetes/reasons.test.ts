@@ -54,6 +54,15 @@ test('a batch job that takes too long has exceeded its deadline', async () => {
   assert.is((await done(agent(), 'GET', '/v1/jobs/slow')).cause.code, 'deadline-exceeded')
 })
 
+test('answers and refusals have the exact type that controller-runtime expects', async () => {
+  for (const status of [201, 409]) {
+    const answer = await agent().request('POST', '/api/v1/namespaces/default/configmaps', {
+      metadata: { name: 'typed' },
+    })
+    assert.equal([answer.status, answer.headers.get('content-type')], [status, 'application/json'])
+  }
+})
+
 test('a refusal has its facts', async () => {
   const tasks = [{ name: 'main', process: { command: ['true'] }, resources: { cpu: 900_000 } }]
   await submit(agent(), { id: 'huge', tasks })
