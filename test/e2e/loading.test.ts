@@ -48,7 +48,7 @@ test('an idle agent loads only a part of its code', () => {
   const packages = namesIn(atStart, /^node_modules\/(@[^/]+\/)?[^/]+/)
   const compat = namesIn(atStart, /^node\/compat\/.*/)
   const bytes = atStart.reduce((sum, each) => sum + each.bytes, 0)
-  assert.is(packages.length, 74, packages.join(' '))
+  assert.is(packages.length, 73, packages.join(' '))
   assert.is(compat.length, 8, compat.join(' '))
   assert.ok(atStart.length <= 720, `${atStart.length} modules`)
   assert.ok(bytes <= 4_800_000, `${bytes} bytes`)

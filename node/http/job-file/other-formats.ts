@@ -2,11 +2,8 @@
  * Recognises the files of other programs. Each of their fields would be refused as unknown, which tells nobody that it
  * is the wrong kind of file. So we say what it is, and how to run it.
  */
-import { isMap } from 'yaml'
 import { isPlainObject } from '../../../protocol/base/schema.ts'
-import { parseYamlDocument } from '../../base/yaml.ts'
 import { RequestProblem } from '../problem.ts'
-import { splitDocuments } from './documents.ts'
 
 export type OtherFormat = 'compose' | 'kubernetes' | 'nomad'
 
@@ -39,29 +36,14 @@ export function refuseHcl(text: string): void {
 const hclJob = /^([ \t]{0,64})job[ \t]+("[^"\n]*"|[\w-]+)[ \t]*\{/m
 
 /** An indented job after a key of YAML is the text of that key. */
-function isHcl(text: string): boolean {
+export function isHcl(text: string): boolean {
   const found = hclJob.exec(text)
   if (found === null) return false
   return found[1] === '' || !/^[ \t]{0,64}[\w"-]{1,64}:/m.test(text.slice(0, found.index))
 }
 
-/** Looks only at the top of the first document, so it also knows a file that has mistakes in it. */
-export function formatOfText(text: string): OtherFormat | undefined {
-  if (isHcl(text)) return 'nomad'
-  const first = splitDocuments(text)[0]?.text ?? ''
-  // A job that is too large is refused without being parsed.
-  if (
-    /^(tasks| {0,2}"tasks"):/m.test(first) ||
-    !/services|include|apiVersion|Job|TaskGroups/.test(first)
-  )
-    return undefined
-  const { contents } = parseYamlDocument(first).document
-  if (!isMap(contents)) return undefined
-  return formatOf((name) => contents.has(name as never), isMap(contents.get('services')))
-}
-
 /** A job has a list of services. */
-function formatOf(
+export function formatOf(
   has: (field: string) => boolean,
   hasMapOfServices: boolean,
 ): OtherFormat | undefined {

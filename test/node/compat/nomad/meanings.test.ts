@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { formatOfText } from '../../../../node/http/job-file/other-formats.ts'
+import { formatOfText } from '../../../../node/http/job-file/format-of-text.ts'
 import { matchesGlob } from '../../../../protocol/placement/fit/policy/glob.ts'
 import { at } from '../compose/project.ts'
 import { converted, jobWith, type Parts } from './job.ts'
