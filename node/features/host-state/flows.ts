@@ -23,7 +23,7 @@ export interface FlowsItem {
 }
 
 /**
- * If the kernel did not track a TCP connection from its start, it takes whichever end sends first for the client. The
+ * If the kernel did not track a flow from its start, it takes whichever end sends first for the client. The
  * ports tell when it has them reversed.
  */
 export const firstEphemeralPort = 32_768
@@ -57,7 +57,7 @@ export class Flows implements Reconciler<FlowsItem> {
       const isOurs = inMesh(source) || inMesh(target) || inServices(destination)
       if (isOurs && sources.size + reversed.size < recheckedMax) {
         sources.add(`${source} . ${flow.sourcePort}`)
-        if (isReversed(flow)) reversed.add(`${destination} . ${port}`)
+        if (flow.protocol === 'tcp' && isReversed(flow)) reversed.add(`${destination} . ${port}`)
       }
       if (flow.protocol !== 'udp') continue
       const isPlain = target === destination && flow.translatedSource === source
@@ -67,6 +67,11 @@ export class Flows implements Reconciler<FlowsItem> {
         stale.add(`--orig-dst ${destination} --orig-port-dst ${port} --reply-src ${target}`)
       else if (isRepair && isPlain && mayNeedNat(flow, inMesh, inServices))
         stale.add(`--orig-src ${source} --orig-dst ${destination} --reply-dst ${source}`)
+      // The rules came back between a request and its reply. Further requests would pass as replies.
+      else if (isRepair && isOurs && isReversed(flow))
+        stale.add(
+          `--orig-src ${source} --orig-port-src ${flow.sourcePort} --orig-dst ${destination}`,
+        )
     }
     this.#exempt = isFirstPolicy ? sources : sources.intersection(this.#exempt)
     if (topics.has(`repaired nftables table ${wanted.recheck}`)) {
@@ -82,8 +87,8 @@ async function fill(set: string, elements: ReadonlySet<string>): Promise<void> {
   if (elements.size > 0) await changeRules([`add element ${set} { ${[...elements].join()} }`])
 }
 
-function isReversed({ protocol, sourcePort, port }: Flow): boolean {
-  return protocol === 'tcp' && sourcePort < firstEphemeralPort && port >= firstEphemeralPort
+function isReversed({ sourcePort, port }: Flow): boolean {
+  return sourcePort < firstEphemeralPort && port >= firstEphemeralPort
 }
 
 type Matcher = (address: string) => boolean

@@ -15,6 +15,8 @@ export interface Request {
   /** The name under which the flow stays open. */
   readonly keep?: string
   readonly renew?: boolean
+  /** Only for UDP. */
+  readonly localPort?: number
 }
 
 const waitMs = 500
@@ -35,12 +37,12 @@ function serve(port: number) {
   }).listen(port, '0.0.0.0')
 }
 
-function open(url: string) {
+function open(url: string, localPort = 0) {
   const { protocol, hostname, port } = new URL(url)
   const events = new EventEmitter()
   const hear = (data: Buffer) => events.emit('data', String(data))
   if (protocol === 'udp:') {
-    const socket = createSocket('udp4').on('error', ignore).on('message', hear)
+    const socket = createSocket('udp4').on('error', ignore).on('message', hear).bind(localPort)
     const send = (text: string) => socket.send(text, Number(port), hostname, ignore)
     return { events, send, close: () => socket.close(), isClosed: () => false }
   }
@@ -52,10 +54,10 @@ function open(url: string) {
 
 const kept = new Map<string, ReturnType<typeof open>>()
 
-async function ask({ id, url, keep, renew }: Request): Promise<Outcome> {
+async function ask({ id, url, keep, renew, localPort }: Request): Promise<Outcome> {
   const key = `${keep} ${url}`
   if (renew) kept.get(key)?.close()
-  const flow = (!renew && kept.get(key)) || open(url)
+  const flow = (!renew && kept.get(key)) || open(url, localPort)
   if (keep) kept.set(key, flow)
   const outcome = await new Promise<Outcome>((resolve) => {
     flow.events.on('data', (text) => text.includes(`<${id}>`) && resolve('answered'))

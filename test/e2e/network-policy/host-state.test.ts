@@ -261,6 +261,21 @@ host("a ruleset that was saved with Docker's rules blocks no port", async () => 
   assert.is(repairsOf('iptables'), before + 1)
 })
 
+host('a repair ends a denied UDP flow that was tracked from its reply', async () => {
+  const [cart, near] = [await bed.running('shop/cart'), await bed.running('blog/near')]
+  const ask = endAt(near.from)
+  const flow = { url: `udp://${cart.ip}:7006`, keep: 'reversed', localPort: 61_001 }
+  assert.is(await ask(flow), 'silent')
+  await onSecond(
+    `conntrack -I -p udp -t 300 -s ${cart.ip} --sport 7006 -d ${near.ip} --dport 61001 2>&1`,
+  )
+  await until(async () => (await ask(flow)) === 'answered', 'it passes as a reply', repairMs)
+  await inject('nft delete table $tasks', () => true)
+  const isGone = async () => !(await onSecond('conntrack -L -p udp 2>&1')).includes('dport=61001')
+  await until(isGone, 'the flow is deleted', repairMs)
+  assert.is(await ask(flow), 'silent')
+})
+
 host('the rules are repaired while the agent is down, and reported when it is back', async () => {
   const before = repairsOf('nftables')
   rows = rows.filter(({ name }) => name !== 'own folder, service here')
