@@ -63,7 +63,7 @@ options: {version: {type: text, default: a, description: a}}
 versions: {file: a}
 jobs: [{}]
 ---
-- {version: a, from: [b], platform: c, substitutes: []}`
+- {version: a, from: [b], platform: c/d, substitutes: []}`
 
 /** The second document stands for each file beside the package. */
 function readPackage(text: string): Promise<unknown> {
