@@ -103,6 +103,6 @@ export const yamlTargets: readonly Target[] = [
     'whole-package',
     () => [...files('node/features/packages/catalog/*.yaml'), withVersions],
     readPackage,
-    { isRefusal: oneOf(PackageFailure) },
+    { isRefusal: oneOf(PackageFailure), isAsync: true },
   ),
 ]
