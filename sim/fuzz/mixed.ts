@@ -106,13 +106,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       { load: 'commands', at: '10s', mean: '12s', acts },
       ...(limits.isAboutMesh
         ? []
-        : [
-            ...drawFullState(seed, members),
-            ...drawHolds(seed, members),
-            ...drawSharing(seed, members),
-            ...drawHandoffs(seed, members),
-            ...drawNeighbours(seed, members),
-          ]),
+        : [...drawFullState(seed, members), ...drawOccasional(seed, members)]),
       ...drawRouting(seed),
     ],
     faults: [
@@ -175,28 +169,19 @@ function drawEvictions(seed: number): object[] {
   return random.chance(1, 8) ? [{ fault: 'evict', at, mean: '40s', times: 2, target: one }] : []
 }
 
-/** One run in six also has services with `update.manual` or `update.partition`, by its own random numbers. */
-function drawHolds(seed: number, members: number): object[] {
-  const random = new Random(seed ^ 0x686f6c64)
-  return random.chance(1, 6) ? heldUpdates({ random, members, folder: () => ({}) }) : []
-}
+const occasionalWorkloads = [
+  { draw: heldUpdates, oneIn: 6, salt: 0x686f6c64 },
+  { draw: sharedVolumes, oneIn: 6, salt: 0x73686172 },
+  { draw: handoffs, oneIn: 8, salt: 0x68616e64 },
+  { draw: neighbours, oneIn: 8, salt: 0x6e656967 },
+]
 
-/** One run in six also has services whose instances share a volume, by its own random numbers. */
-function drawSharing(seed: number, members: number): object[] {
-  const random = new Random(seed ^ 0x73686172)
-  return random.chance(1, 6) ? sharedVolumes({ random, members, folder: () => ({}) }) : []
-}
-
-/** One run in eight also has anti-affinity between jobs, by its own random numbers. */
-function drawNeighbours(seed: number, members: number): object[] {
-  const random = new Random(seed ^ 0x6e656967)
-  return random.chance(1, 8) ? neighbours({ random, members, folder: () => ({}) }) : []
-}
-
-/** One run in eight also has services with a `handoff` command, by its own random numbers. */
-function drawHandoffs(seed: number, members: number): object[] {
-  const random = new Random(seed ^ 0x68616e64)
-  return random.chance(1, 8) ? handoffs({ random, members, folder: () => ({}) }) : []
+/** Each workload has its own random numbers, so adding one leaves the rest of a seed as it is. */
+function drawOccasional(seed: number, members: number): object[] {
+  return occasionalWorkloads.flatMap(({ draw, oneIn, salt }) => {
+    const random = new Random(seed ^ salt)
+    return random.chance(1, oneIn) ? draw({ random, members, folder: () => ({}) }) : []
+  })
 }
 
 /**
