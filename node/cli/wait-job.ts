@@ -65,8 +65,8 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     const failure = anyVersion ? undefined : rolloutFailure(job)
     if (failure !== undefined) throw failure
     const { handoff } = job
-    const isOtherwiseUp = countProven(job, allocations, anyVersion) >= job.count
-    if (handoff?.count === job.count && isStuck(handoff) && isOtherwiseUp)
+    const counted = countProven(job, allocations, anyVersion)
+    if (handoff?.count === job.count && isStuck(handoff) && counted >= job.count)
       throw new CommandFailure(`${id} cannot be scaled to ${job.count}: ${handoff.text}`, [
         'the scale-down continues as soon as it can',
         `\`starling scale ${id} ${handoff.slot + 1}\` cancels the scale-down`,
@@ -74,7 +74,6 @@ async function waitUntilProven(wanted: Awaited, timeoutMs?: number): Promise<voi
     const lacksRequired =
       isRequired !== undefined &&
       !allocations.some((each) => each.state === 'running' && each.proven && isRequired(each))
-    const counted = countProven(job, allocations, anyVersion)
     const proven = lacksRequired ? Math.min(counted, Math.max(0, job.count - 1)) : counted
     const isDone = isUp(job, allocations, proven, Date.now() - begunAt)
     if (isDone && job.type === 'system' && job.count === 0) await requireAllowed(client, id)
