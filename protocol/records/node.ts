@@ -83,7 +83,10 @@ export interface NodeBody {
    * `update.partition`, `docker.sharesProcesses`, `docker.logMounts` and a volume's `sharedAs`. Older agents do not.
    */
   readonly hasInstanceControls?: boolean | undefined
-  /** Its agent knows the job field `neighbours`. */
+  /**
+   * Its agent knows the job fields `neighbours`, `values`, `batch.failFast` and `batch.waitForImage`, and a service's
+   * `meshPort` and `hostname`.
+   */
   readonly hasNeighbours?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */
   readonly joins?: boolean | undefined
