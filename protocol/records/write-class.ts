@@ -6,7 +6,7 @@ export type WriteClass =
   | 'instance'
   /** What a node records by itself and can record later, such as a proven version or a volume checkpoint. */
   | 'finding'
-  /** An instance of a slot that the node had before, or a volume that has moved to it. */
+  /** An instance of a slot that the node had before, a volume that has moved to it, or an automatic rollback. */
   | 'replacement'
   /** A small write by which people steer the cluster, such as a drain. */
   | 'control'

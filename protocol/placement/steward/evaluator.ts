@@ -188,7 +188,11 @@ export class Evaluator {
   #withinRoom(plan: JobPlan, now: Millis): JobPlan {
     const retryAt = (plan.proof ?? plan.outcome) && this.#postponedTo('finding', now)
     if (retryAt === undefined) return plan
-    return { ...plan, proof: undefined, outcome: undefined, wakeAt: earliest(plan.wakeAt, retryAt) }
+    // Instances of a failed version may be down until the rollback.
+    const rollsBack =
+      plan.outcome?.state === 'failed' && this.#postponedTo('replacement', now) === undefined
+    const outcome = rollsBack ? plan.outcome : undefined
+    return { ...plan, proof: undefined, outcome, wakeAt: earliest(plan.wakeAt, retryAt) }
   }
 
   #reviewSchedule(job: Job, now: Millis): number {
