@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-12
+version: 18.6-13
 description: PostgreSQL, with optional replicas and automatic failover
 licence: PostgreSQL
 options:
@@ -31,6 +31,7 @@ values:
   replicated: { whether: replicas }
   handoff: { file: handoff.py }
   drain: { file: drain.sh }
+  release: { file: release-lock.py }
 # The second one is only for the instances among themselves. It stays when the user's password changes.
 secrets: ["{package.name}-password", "{package.name}-replication", "{package.name}-app-password"]
 jobs:
@@ -377,6 +378,17 @@ jobs:
           - { if: replicas, path: voters, text: "{starling.peers.raft}", onChange: nothing }
           - { if: replicas, path: apis, text: "{starling.peers.patroni}", onChange: nothing }
           - { if: replicas, path: handoff.py, text: "{package.handoff}" }
+          - { if: replicas, path: release-lock.py, text: "{package.release}" }
+          - if: replicas
+            path: primary
+            template: true
+            onChange: nothing
+            text: '{{ range service "{package.base}" }}{{ .ID }}{{ end }}'
+          - if: replicas
+            path: failover.sh
+            text: |
+              if [ -s primary ] || [ ! -e "$VOLUME_DATA/data/standby.signal" ]; then exit 0; fi
+              exec sh patroni.sh bin/python3 release-lock.py
           - { path: drain.sh, text: "{package.drain}" }
           # Raft knows each voter by a name, which has to stay when its instance moves. This says where that is now. While an
           # instance is missing, the last complete list counts.
@@ -399,9 +411,10 @@ jobs:
                       return None
                   voters = read("voters")
                   if len(voters) == {package.instances}:
-                      with open(known + ".new", "w") as file:
+                      draft = f"{known}.{os.getpid()}"
+                      with open(draft, "w") as file:
                           file.write(",".join(voters))
-                      os.replace(known + ".new", known)
+                      os.replace(draft, known)
                   return read(known)[int(name[5:])].rsplit(":", 1)
 
               resolve, port = DnsCachingResolver.resolve, TCPNode.port.fget
@@ -431,7 +444,6 @@ jobs:
               others=$(echo 'slot-0:1,slot-1:1,slot-2:1' | sed "s/slot-$STARLING_SLOT:1,*//; s/,$//")
               [ "$STARLING_SLOT" = 0 ] || rm -f patroni/new.yaml
               mkdir -p "$VOLUME_DATA/socket" && chmod 700 "$VOLUME_DATA/socket"
-              echo "postgresql: { parameters: { unix_socket_directories: '$VOLUME_DATA/socket' } }" > patroni/socket.yaml
               export PYTHONPATH=$PWD/site-packages:$PWD/pysyncobj-0.3.17
               own=$(printenv STARLING_ADVERTISED || echo "$HOST")
               export PATRONI_SCOPE=postgres PATRONI_NAME=slot-$STARLING_SLOT
@@ -447,6 +459,7 @@ jobs:
               export PATRONI_REPLICATION_USERNAME=patroni PATRONI_REPLICATION_PASSWORD=$REPLICATION
               export PATRONI_REWIND_USERNAME=patroni PATRONI_REWIND_PASSWORD=$REPLICATION
               [ "$#" = 0 ] || exec "$@"
+              echo "postgresql: { parameters: { unix_socket_directories: '$VOLUME_DATA/socket' } }" > patroni/socket.yaml
               [ "$STARLING_SLOT" -le {package.replicas} ] || exec bin/python3 -c 'from patroni.raft_controller import main; main()' patroni
               # A replica sends this to the primary, whose commits would otherwise wait longer for a dead one.
               export PGOPTIONS='-c wal_sender_timeout=10s'
@@ -520,6 +533,12 @@ jobs:
             interval: 1m
             timeout: 1m
             failures: 2
+          - if: replicas
+            type: command
+            command: [sh, failover.sh]
+            for: alert
+            interval: 2s
+            timeout: 1m
         handoff: [{ if: replicas, then: bin/python3 }, { if: replicas, then: handoff.py }]
         beforeStop: [sh, drain.sh]
         # SIGINT lets clients finish their statements no longer, and writes all to the disk.
