@@ -3,11 +3,15 @@
 import type { Command } from 'commander'
 import { stringify } from 'yaml'
 import type { Job } from '../../api/jobs.ts'
-import type { StoppedJobWithSpec } from '../../api/past-jobs.ts'
 import type { Secret } from '../../api/secrets.ts'
+import type { Volume } from '../../api/volumes.ts'
 import type { Client } from '../../client/client.ts'
 import { CommandFailure } from '../../client/failure.ts'
-import { type Installing, planInstallation } from '../../features/packages/installation.ts'
+import {
+  type Installing,
+  planInstallation,
+  type StoppedJob,
+} from '../../features/packages/installation.ts'
 import { asIfSet, randomSecret } from '../../features/packages/new-secrets.ts'
 import type { OptionValue, Package } from '../../features/packages/package.ts'
 import type { Rendered } from '../../features/packages/render.ts'
@@ -53,17 +57,27 @@ export function addInstall(program: Command): void {
     })
 }
 
+async function findUninstalled(client: Client, name: string): Promise<StoppedJob | undefined> {
+  const stopped = await findStopped(client, name)
+  if (stopped === undefined) return undefined
+  const volumes = await client.list<Volume>('/v1/volumes')
+  return {
+    ...stopped,
+    hasVolumes: volumes.some(({ job, state }) => job === name && state !== 'deleted'),
+  }
+}
+
 async function install(client: Client, found: Package, options: InstallOptions): Promise<void> {
   const { as: name = found.package, wait = true, upgrade: isUpgrade = false } = options
   const given = givenOptions(found, options.set ?? [])
   const order = { name, given, isUpgrade }
-  const plan = (present: readonly Job[], stopped?: StoppedJobWithSpec) =>
+  const plan = (present: readonly Job[], stopped?: StoppedJob) =>
     explained(() => planInstallation(found, order, present, stopped))
   // The jobs of a new package are shown without any agent, too.
   if (options.dryRun && !isUpgrade)
-    return show(await plan([], await findStopped(client, name).catch(() => undefined)))
+    return show(await plan([], await findUninstalled(client, name).catch(() => undefined)))
   const present = await client.list<Job>('/v1/jobs')
-  const planned = await plan(present, isUpgrade ? undefined : await findStopped(client, name))
+  const planned = await plan(present, isUpgrade ? undefined : await findUninstalled(client, name))
   if (options.dryRun) return show(planned)
   if (wait && !isUpgrade) requireNeeded(name, planned.jobs, present)
   await agreeToLose(planned.dropped, options)

@@ -3,12 +3,13 @@
  * the command line and the API plan it here. Nothing is changed.
  */
 
+import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { idProblem } from '../../../protocol/records/job/job-id.ts'
 import { installationOf, optionsIn, type PresentJob } from './labels.ts'
 import { type Package, PackageFailure } from './package.ts'
 import { type Rendered, render } from './render.ts'
 import { readOption, type Values } from './values.ts'
-import { planVersionStep, programVersionOf } from './versions.ts'
+import { planVersionStep, programVersionOf, requireReadableData } from './versions.ts'
 
 export interface Order {
   /** The id of the first job. */
@@ -16,6 +17,20 @@ export interface Order {
   /** The options that somebody has set. */
   readonly given: Values
   readonly isUpgrade: boolean
+}
+
+export interface StoppedJob extends PresentJob {
+  readonly hasVolumes: boolean
+}
+
+export function stoppedIn(view: ClusterView, name: string): StoppedJob | undefined {
+  const stopped = view.stoppedJob(name)
+  return (
+    stopped && {
+      ...stopped,
+      hasVolumes: view.volumes(name).some(({ state }) => state !== 'deleted'),
+    }
+  )
 }
 
 export interface Installing extends Rendered {
@@ -35,7 +50,7 @@ export function planInstallation(
   found: Package,
   { name, given, isUpgrade }: Order,
   present: readonly PresentJob[],
-  stopped?: PresentJob,
+  stopped?: StoppedJob,
 ): Installing {
   const problem = idProblem(name)
   if (problem !== undefined) throw new PackageFailure(problem)
@@ -46,6 +61,8 @@ export function planInstallation(
   const all = { ...earlier, ...given }
   const step =
     isUpgrade && found.versions ? planVersionStep(found, before, String(all.version)) : {}
+  if (wasSame && stopped?.hasVolumes && found.versions)
+    requireReadableData(found, stopped, String(all.version))
   const rendered = render(found, name, all, step)
   const replaced = Object.fromEntries(
     Object.entries(earlier).filter(([option, value]) => isUpgrade && all[option] !== value),

@@ -21,7 +21,7 @@ import { listOf, page } from '../../http/page.ts'
 import { paging } from '../../http/parameter.ts'
 import { problemAnswers, RequestProblem } from '../../http/problem.ts'
 import { objectShape, type Route, route, type Shape } from '../../http/route.ts'
-import { planInstallation } from './installation.ts'
+import { planInstallation, stoppedIn } from './installation.ts'
 import { installationOf, type PresentJob } from './labels.ts'
 import { type OptionValue, optionShape, type Package, PackageFailure } from './package.ts'
 import { findOwnPackage, listPackages } from './sources.ts'
@@ -94,6 +94,7 @@ export function packageRoutes(backend: Backend): Route[] {
         try {
           const view = viewFor(backend, request)
           const order = { name, given, isUpgrade }
+          const stopped = stoppedIn(view, name)
           const {
             kept: _,
             replaced: __,
@@ -102,6 +103,7 @@ export function packageRoutes(backend: Backend): Route[] {
             found,
             order,
             view.jobIds().map((id) => presentJob(view, id, name)),
+            stopped?.hasVolumes ? stopped : undefined,
           )
           const secrets = planned.secrets.filter((secret) => view.secret(secret) === undefined)
           return { ...planned, secrets }

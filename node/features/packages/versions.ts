@@ -41,6 +41,16 @@ export function planVersionStep(
   return others.length === 0 ? {} : { [previousVersionLabel]: others.at(-1)! }
 }
 
+/** Throws unless the wanted version can use the volumes that an uninstalled one has left. */
+export function requireReadableData(found: Package, stopped: PresentJob, wanted: string): void {
+  const written = programVersionOf(stopped)
+  if (written === wanted || versionOf(found, wanted)!.from.includes(written)) return
+  throw new PackageFailure(
+    `the volumes of ${stopped.id} are from version ${written}, which cannot safely change to ${wanted}: ` +
+      `install ${written}, or delete them with \`starling uninstall ${stopped.id} --volumes\``,
+  )
+}
+
 /** A system job has no deployments. Its rollout stops at the first instance that fails. */
 function rolloutStateOf(job: PresentJob): string {
   const { spec, deployment, count = 0, proven = 0, troubled = 0 } = job

@@ -4,7 +4,7 @@ import { check } from '../../../../protocol/base/schema.ts'
 import type { JobSpecs } from '../../../../protocol/contract/view.ts'
 import { submittedJobSchema } from '../../../../protocol/placement/job/submission.ts'
 import { requireCovered } from '../../../api/auth/caller.ts'
-import { planInstallation } from '../../../features/packages/installation.ts'
+import { planInstallation, stoppedIn } from '../../../features/packages/installation.ts'
 import { installationOf } from '../../../features/packages/labels.ts'
 import { randomSecret } from '../../../features/packages/new-secrets.ts'
 import { type Package, PackageFailure } from '../../../features/packages/package.ts'
@@ -92,7 +92,7 @@ function planOwn(call: Call, offer: Offer, { options, appId }: Order, isChecked 
   const present = site ? specsIn(site) : []
   const order = { name, given: (own(options, found.package) ?? {}) as Values, isUpgrade: false }
   try {
-    return { name, ...planInstallation(found, order, present, site?.view.stoppedJob(name)) }
+    return { name, ...planInstallation(found, order, present, site && stoppedIn(site.view, name)) }
   } catch (error) {
     if (!(error instanceof PackageFailure)) throw error
     throw new PackageRefusal('InvalidOptions', `Starling says: ${error.message}.`)

@@ -55,6 +55,20 @@ test('a version for another platform has its own files and nodes', () => {
   assert.is(attributeOf(attribute, 'm', { labels: { [attribute]: 'own' }, platform: value }), 'own')
 })
 
+test('an installation on old volumes takes only the listed steps too', () => {
+  const again = (given, hasVolumes = true) =>
+    planInstallation(db, { name: 'db', given, isUpgrade: false }, [], {
+      id: 'db',
+      spec: installed('2.0'),
+      hasVolumes,
+    }).jobs[0].labels['package.version']
+  assert.throws(() => again({ version: '1.0' }), /volumes of db are from version 2.0/)
+  assert.equal(
+    [again({}), again({ version: '3.0' }), again({ version: '1.0' }, false)],
+    ['2.0-7', '3.0-7', '1.0-7'],
+  )
+})
+
 test('only the listed steps are accepted', () => {
   assert.equal(upgrade(installed('1.0'), { version: '2.0' }).tasks, installed('2.0').tasks)
   assert.throws(() => upgrade(installed('1.0'), { version: '3.0' }), /1.0 can change to 2.0/)
