@@ -60,11 +60,11 @@ function quotaProblem(folder: string, quota: Quota, isNew: boolean, facts: Facts
     return refusal('invalid', `the cluster already has ${limits.quotas} quotas: delete one`)
   const isSystem = (id: string): boolean => facts.job(id)!.spec.type === 'system'
   const system = quota.limit && facts.jobIds(`${folder}/`).find(isSystem)
-  if (!system) return undefined
-  return refusal(
-    'invalid',
-    `a limit cannot apply to the system job ${system}, which each node starts by itself: move it to another folder`,
-  )
+  return system ? unlimitedSystemJob(system, facts) : undefined
+}
+
+function unlimitedSystemJob(id: string, facts: Facts): Problem | undefined {
+  return olderAgents(`a quota limit for the system job ${id}`, facts, 'hasNeighbours')
 }
 
 function setPreemption({ isOn }: CommandOf<'set-preemption'>, facts: Facts): Outcome {
@@ -80,10 +80,14 @@ function write(id: string, key: string, body: Value, facts: Facts): Outcome {
 }
 
 /** An older agent would place the jobs that it looks after as if nothing were set. */
-function olderAgents(what: string, facts: Facts): Problem | undefined {
+function olderAgents(
+  what: string,
+  facts: Facts,
+  feature: 'hasQuotas' | 'hasNeighbours' = 'hasQuotas',
+): Problem | undefined {
   const names = facts.keys(kinds.node.prefix).flatMap((key) => {
     const node = kinds.node.read(facts.record(key)!.body)
-    const isOlder = node !== undefined && !node.hasQuotas
+    const isOlder = node !== undefined && !node[feature]
     return isOlder && facts.isPresent(kinds.node.idsOf(key)[0]) ? [node.name] : []
   })
   if (names.length === 0) return undefined
@@ -96,15 +100,12 @@ function quotaOf(folder: string, facts: Pick<Facts, 'record'>): Quota | undefine
 }
 
 /** Says why the job could never run within the limits of its folders. */
-export function beyondLimits(spec: JobSpec, facts: Pick<Facts, 'record'>): Problem | undefined {
+export function beyondLimits(spec: JobSpec, facts: Facts): Problem | undefined {
   for (const folder of foldersOf(spec.id)) {
     const limit = quotaOf(folder, facts)?.limit
     if (limit === undefined) continue
-    if (spec.type === 'system')
-      return refusal(
-        'invalid',
-        `the quota of ${folder} has a limit, which cannot apply to a system job: submit it in another folder`,
-      )
+    const older = spec.type === 'system' && unlimitedSystemJob(spec.id, facts)
+    if (older) return older
     const working = spec.tasks.filter((task) => !onlyKeepsRoom(task))
     const evasion = working.map((task) => evasionBy(task, limit)).find(Boolean)
     if (evasion !== undefined) return refusal('invalid', `the quota of ${folder} limits ${evasion}`)

@@ -118,6 +118,7 @@ export class Placement {
       witnessOf: (job, now) => this.#witnessOf(job, now),
       judge: (question, now) => this.#witness.judge(question, now),
       leases: this.strictSlots.leases,
+      permit: (...asked) => this.#contention.systemPermits.take(...asked),
       claimed: () => this.#contention.claims.held,
     })
     this.#witness = new Witness({

@@ -58,6 +58,7 @@ export class HollowNode implements AgentMachine {
       leases: new StrictSlots(shared).leases,
       isolation: new Isolation({ ...shared, linked: () => [] }),
       quarantines: new Quarantines({ ...shared, isMeantFor }),
+      permit: (_, allocation) => allocation,
       witnessOf: () => undefined,
       judge: () => ({ mayBegin: true }),
     })

@@ -68,11 +68,19 @@ export class QuotaChecker implements TaskWatcher {
   onBegun(machine: Machine, { allocation, job, slot }: BegunTask): void {
     const started = machine.runtime.running().find((each) => each.allocation === allocation)
     if (started === undefined) return
-    const grown = this.#grow(job, slot, useOfSlot(started.resources))
+    const grown = this.#grow(
+      job,
+      this.#slotOn(machine, job, slot, machine),
+      useOfSlot(started.resources),
+    )
     const admittedUs = admissionOf(machine, allocation)
     if (admittedUs === undefined || !this.#calm.holdsSince(admittedUs)) return
     const tasks = this.#simulator.machines
-      .flatMap(({ runtime }) => runtime.running())
+      .flatMap((host) =>
+        host.runtime
+          .running()
+          .map((each) => ({ ...each, slot: this.#slotOn(host, each.job, each.slot, machine) })),
+      )
       .filter((each) => !this.#stopping.has(each.allocation))
     for (const { folder, limit } of machine.core.view().quotas().quotas) {
       const isInForce = admittedUs >= this.#ledger.changedUs(`${folder}/`) + newsUs
@@ -85,6 +93,12 @@ export class QuotaChecker implements TaskWatcher {
           `quotas: ${allocation} takes ${folder} to ${used[over]} of ${limit[over]} ${over} (at ${machine.nowUs} µs)`,
         )
     }
+  }
+
+  /** Each machine counts as a slot of a system job. */
+  #slotOn(host: Machine, job: JobId, slot: number, witness: Machine): number {
+    const isSystem = witness.isUp && witness.core.view().specs(job)?.spec.type === 'system'
+    return isSystem ? this.#simulator.machines.indexOf(host) : slot
   }
 
   /** Returns the measures of which the slot has more than it ever had. */

@@ -167,6 +167,15 @@ export function neighbours(dice: Dice): object[] {
   ]
 }
 
+/** The limit leaves room for one job on all nodes, and for a part of the next. */
+export function limitedSystemJobs(dice: Dice): Part {
+  const job = { folder: 'daemons', count: 1, cpu: '20..80', fields: { type: 'system' } }
+  return {
+    workload: changing(dice, 'daemons', job, { ...changes, scale: 0 }),
+    rules: { quotas: { daemons: { limit: { instances: dice.members + 1 } } } },
+  }
+}
+
 export const features = {
   services: (dice) => ({
     workload: [

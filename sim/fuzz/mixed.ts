@@ -3,6 +3,7 @@
  * last for longer than a lease and the wait for an agent that restarts. In one run of eight they also outlast the wait
  * of an isolated node. long.ts has longer faults.
  */
+
 import { Random } from '../../protocol/base/random.ts'
 import { check } from '../../protocol/base/schema.ts'
 import type { SeededScenario } from '../scenario/draw.ts'
@@ -14,6 +15,7 @@ import {
   features,
   handoffs,
   heldUpdates,
+  limitedSystemJobs,
   machineCpu,
   neighbours,
   type Part,
@@ -88,6 +90,8 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
   const folders = names.includes('quotas') ? [{}, { folder: 'lab' }, { folder: 'data' }] : [{}]
   const dice: Dice = { random, members, folder: () => random.pick(folders)! }
   const parts: Part[] = names.map((name) => features[name](dice))
+  if (!names.includes('quotas') && !limits.isAboutMesh)
+    parts.push(...drawSystemQuota(seed, members))
   const acts = [...new Set(parts.flatMap((part) => part.acts ?? [])), 'forget']
   const isLong = random.chance(1, 8) && !limits.isAboutMesh
   const drawn = {
@@ -167,6 +171,11 @@ function drawEvictions(seed: number): object[] {
   const random = new Random(seed ^ 0x65766963)
   const at = `${10 + random.below(40)}s`
   return random.chance(1, 8) ? [{ fault: 'evict', at, mean: '40s', times: 2, target: one }] : []
+}
+
+function drawSystemQuota(seed: number, members: number): Part[] {
+  const random = new Random(seed ^ 0x6461656d)
+  return random.chance(1, 12) ? [limitedSystemJobs({ random, members, folder: () => ({}) })] : []
 }
 
 const occasionalWorkloads = [

@@ -2,6 +2,7 @@
  * The messages about scarce room, for all roles that a member has in them: the steward that wants a slot, the keeper of
  * a folder's limit, the host that makes room, and the steward of a victim.
  */
+
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
@@ -22,6 +23,7 @@ import type { Steward } from '../steward/steward.ts'
 import { Claims, type ClaimsInit } from './claims.ts'
 import { Permits } from './permits.ts'
 import { Spare } from './promise.ts'
+import { SystemPermits } from './system-permits.ts'
 
 export interface ContentionInit {
   readonly config: Config
@@ -34,6 +36,8 @@ const briefStopMs = 15_000
 
 export class Contention {
   readonly claims: Claims
+  readonly systemPermits: SystemPermits
+  readonly #host: Host
   readonly #steward: Steward
   readonly #permits: Permits
   readonly #send: ClaimsInit['send']
@@ -43,6 +47,7 @@ export class Contention {
     { config, recordOf, askSelf }: ContentionInit,
   ) {
     const { context, inventory, rules, ledger } = steward.scarcity
+    this.#host = host
     this.#steward = steward
     this.#send = (to, message, out) => {
       if (to === context.self) askSelf(message)
@@ -50,6 +55,11 @@ export class Contention {
       else out.push({ type: 'send', to, message: forReceiver(message, inventory.node(to)) })
     }
     this.#permits = new Permits(steward.scarcity)
+    this.systemPermits = new SystemPermits({
+      sources: steward.scarcity,
+      keeperOf: (folder) => steward.scarcity.keeperOf(folder, steward.stewardship.ring),
+      send: this.#send,
+    })
     this.claims = new Claims({
       ...{ config, host, recordOf, context, inventory, rules, ledger },
       stewardOf: (job) => steward.stewardship.stewardOf(job),
@@ -81,6 +91,7 @@ export class Contention {
         return this.#send(from, { type: 'permit-response', allocation, refusal }, out)
       }
       case 'permit-response':
+        if (this.systemPermits.onResponse(message)) return this.#host.onSystemPermit(now, out)
         return this.#onPermit(message, now, out)
     }
   }

@@ -95,6 +95,11 @@ export class Contest {
     return undefined
   }
 
+  /** Says which limit the instance of a system job on this node would break. */
+  refusalOn(host: MemberId): string | undefined {
+    return beyondLimit({ ...this.#useBy(0), host }, () => noUse, this.#sources)
+  }
+
   /** Returns the folder whose keeper has to permit the slot, and what the slot takes. */
   permitFor(slot: number): { readonly folder: string; readonly use: Use } | undefined {
     const [outermost] = this.#sources.rules.limitsOf(this.#init.job.id)

@@ -5,6 +5,7 @@
  *
  * Invariant: no answer depends on when it was asked before. Views ask as well, and they are in no flight record.
  */
+
 import { compareText, type JobId, type MemberId } from '../../base/id.ts'
 import { lowerBound } from '../../base/list.ts'
 import { isPresent } from '../../base/member-state.ts'
@@ -15,7 +16,8 @@ import { folderOf, foldersOf } from '../../records/job/job-id.ts'
 import { completeSlots } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
-import { madeWayForUpdate, wasScaledAway } from '../job/stop-reasons.ts'
+import { madeWayForUpdate, stopCodeOf, wasScaledAway } from '../job/stop-reasons.ts'
+import { changeCodes } from '../job/system-rollout.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
@@ -118,6 +120,11 @@ export class Ledger {
     const before = counted.length > 0 ? beforeRollout(job, all) : undefined
     if (before !== undefined) counted.push(before)
     return counted.reduce((held, { body }) => most(held, useOf(body.resources)), noUse)
+  }
+
+  /** The same for the instance of a system job on one node. */
+  heldOn(id: JobId, host: MemberId): Use {
+    return heldByNode(this.#inventory.allocationsOf(id).filter(({ member }) => member === host))
   }
 
   /** The places that the other slots of the job keep and cannot use. */
@@ -223,7 +230,10 @@ export class Ledger {
     const live = sumOf(running.map(({ body }) => useOf(body.resources)))
     const slots = [...new Set(all.map(({ body }) => body.slot))]
     // A system job has the same slot on each node.
-    if (job?.spec.type === 'system') return [...given, { job: id, held: live, live, firm: live }]
+    if (job?.spec.type === 'system') {
+      const byNode = [...Map.groupBy(all, ({ member }) => member).values()]
+      return [...given, { job: id, held: sumOf(byNode.map(heldByNode)), live, firm: live }]
+    }
     const held = slots.map((n) => this.heldBy(id, n)).filter(({ instances }) => instances > 0)
     const firm = sumOf(held.slice(0, job === undefined ? 0 : firmSlotsOf(job)))
     return [...given, { job: id, held: sumOf(held), live, firm }]
@@ -237,6 +247,13 @@ export class Ledger {
       if (this.#takesRoom(placed) && placed.body.slot < job.count) filled.add(placed.body.slot)
     return filled.size < job.count
   }
+}
+
+/** The instance of a system job keeps its place while its node is lost, and while it is updated. */
+function heldByNode(all: readonly Placed[]): Use {
+  const newest = all.at(-1)?.body
+  const holds = newest && (!isEnded(newest.state) || changeCodes.includes(stopCodeOf(newest)))
+  return holds ? useOf(newest.resources) : noUse
 }
 
 function hasEnded({ endedAt, scheduled }: Job): boolean {

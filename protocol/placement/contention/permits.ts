@@ -6,7 +6,7 @@
  *
  * A keeper keeps nothing on its disk. Its successor does not know the permits of the last seconds.
  */
-import type { AllocationId, JobId, Millis } from '../../base/id.ts'
+import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import { slotResources } from '../../records/job/job.ts'
@@ -19,6 +19,8 @@ import { excessOf, growthOf, isNone, noUse, plus, type Use, useOf } from './use.
 export interface SlotUse {
   readonly job: JobId
   readonly slot: number
+  /** Set for a system job. */
+  readonly host?: MemberId | undefined
   readonly use: Use
 }
 
@@ -30,8 +32,8 @@ interface Permit extends SlotUse {
 /** A request for a slot is answered within 5 s, and its record takes 2 s to get here. The rest is a margin. */
 const permitMs = 10_000
 
-export function growthBy({ job, slot, use }: SlotUse, { ledger }: Sources): Use {
-  return growthOf(use, ledger.heldBy(job, slot))
+export function growthBy({ job, slot, host, use }: SlotUse, { ledger }: Sources): Use {
+  return growthOf(use, host === undefined ? ledger.heldBy(job, slot) : ledger.heldOn(job, host))
 }
 
 /**
@@ -73,8 +75,8 @@ export class Permits {
   }
 
   /** Returns why there is no permit, or null. A steward asks again for as long as a node makes room for the slot. */
-  ask({ job, slot, allocation, use }: PermitRequest, now: Millis): string | null {
-    const key = `${job} ${slot}`
+  ask({ job, slot, host, allocation, use }: PermitRequest, now: Millis): string | null {
+    const key = `${job} ${host ?? slot}`
     const isRenewed = this.#given.get(key)?.allocation === allocation
     this.#given.delete(key)
     for (const [other, permit] of [...this.#given])
@@ -83,9 +85,11 @@ export class Permits {
     if (this.#given.size >= limits.permits)
       return 'quota: too many instances are being placed just now'
     const coming = (folder: string) => this.#comingIn(folder)
-    const refusal = isRenewed ? undefined : beyondLimit({ job, slot, use }, coming, this.#sources)
+    const refusal = isRenewed
+      ? undefined
+      : beyondLimit({ job, slot, host, use }, coming, this.#sources)
     if (refusal !== undefined) return refusal
-    this.#given.set(key, { job, slot, use, allocation, until: now + permitMs })
+    this.#given.set(key, { job, slot, host, use, allocation, until: now + permitMs })
     return null
   }
 

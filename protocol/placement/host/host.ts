@@ -29,14 +29,17 @@ import type { BeginResponse, PlaceRequest, PlaceResponse, StopRequest } from '..
 import type { Placed } from '../state/placed.ts'
 import type { Step } from '../tasks/step.ts'
 import { fitsInstead, ineligibility, type OwnState } from './admission.ts'
-import { LocalJobs } from './local-jobs.ts'
+import { LocalJobs, type LocalJobsInit } from './local-jobs.ts'
 import { LostRecords } from './lost-records.ts'
 import { Orphans } from './orphans.ts'
 import { OwnAllocations, type OwnAllocationsInit } from './own-allocations.ts'
 import { type Claimed, OwnAvailability } from './own-availability.ts'
 import { isOutdated, PlaceRequests } from './place-requests.ts'
 
-export interface HostInit extends Omit<OwnAllocationsInit, 'hooks'>, Claimed {
+export interface HostInit
+  extends Omit<OwnAllocationsInit, 'hooks'>,
+    Claimed,
+    Pick<LocalJobsInit, 'permit'> {
   readonly random: Random
   readonly node: NodeBody
 }
@@ -151,6 +154,11 @@ export class Host {
 
   onBeginResponse(from: MemberId, response: BeginResponse, now: Millis, out: EffectSink): void {
     this.allocations.onBeginResponse(from, response, now)
+    this.#settle(now, out)
+  }
+
+  onSystemPermit(now: Millis, out: EffectSink): void {
+    this.#jobs.touchSystemJobs()
     this.#settle(now, out)
   }
 

@@ -12,6 +12,7 @@ import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { allocationIdOf } from '../../records/job/job-id.ts'
+import type { SystemPermits } from '../contention/system-permits.ts'
 import { countsSlots } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
 import { workOn } from '../state/blame.ts'
@@ -30,6 +31,7 @@ export interface LocalJobsInit {
   readonly random: Random
   readonly allocations: OwnAllocations
   readonly ownState: () => OwnState
+  readonly permit: SystemPermits['take']
 }
 
 export class LocalJobs {
@@ -135,7 +137,7 @@ export class LocalJobs {
   }
 
   #place(job: Job, slot: number, now: Millis, out: EffectSink): void {
-    const { config, allocations, ownState, random } = this.#init
+    const { config, allocations, ownState, random, permit } = this.#init
     const { id, version, specHash } = job
     const own = ownState()
     if (own.isLeaving) return
@@ -144,7 +146,10 @@ export class LocalJobs {
     if (now < notBefore) this.#deadlines.setEarliest(id, notBefore)
     else if (refusal !== undefined) this.#deadlines.setEarliest(id, now + config.waitingRetryMs)
     else {
-      const allocation = allocationIdOf(id, slot, random.hex(8))
+      const drawn = allocationIdOf(id, slot, random.hex(8))
+      const allocation = job.spec.type === 'system' ? permit(job, drawn, now, out) : drawn
+      if (allocation === undefined)
+        return this.#deadlines.setEarliest(id, now + config.waitingRetryMs)
       const wanted = { job: id, slot, version, specHash, allocation, failures, ended: [] }
       allocations.admit(wanted, now, out)
     }

@@ -21,7 +21,7 @@ interface Nodes {
 /** Whether the allocation is replaced for its addresses, whatever its version is. */
 type IsReaddressed = (placed: Placed) => boolean
 
-const changeCodes: readonly unknown[] = ['system-job-updated', 'mesh-changed']
+export const changeCodes: readonly unknown[] = ['system-job-updated', 'mesh-changed']
 
 /** In a simulator, members share the lists of allocations, so this is computed once for all of them. */
 const nodesOf = remembered(

@@ -101,6 +101,8 @@ export const permitRequestSchema = object({
   type: literal('permit-request'),
   job: jobId,
   slot: slotFields.slot,
+  /** Set for a system job, whose instances all have one slot. */
+  host: optional(text({ max: 128 })),
   allocation: allocationId,
   use: object({ cpu: natural, memory: natural, disk: natural, gpu: natural, instances: natural }),
 })

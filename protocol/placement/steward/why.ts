@@ -252,7 +252,12 @@ export function explainSystemJob(facts: WhyFacts): WhyView {
     const candidates = [explainCandidate(member, { slot: 0 }, facts)]
     return whySlot(0, { member: undefined, state, reason }, candidates)
   })
-  const cause = facts.quarantine ?? handoffNote(facts) ?? systemNote(facts) ?? policyNote(slots)
+  const cause =
+    facts.quarantine ??
+    handoffNote(facts) ??
+    systemNote(facts) ??
+    quotaNote(slots, facts) ??
+    policyNote(slots)
   return {
     job: facts.job.id,
     steward: undefined,
@@ -260,6 +265,12 @@ export function explainSystemJob(facts: WhyFacts): WhyView {
     ...(cause && { cause }),
     slots,
   }
+}
+
+function quotaNote(slots: readonly WhySlot[], { contest }: WhyFacts): Reason | undefined {
+  const able = slots.flatMap(({ candidates }) => candidates).find(({ refusal }) => !refusal)
+  const message = able && contest.refusalOn(able.member)
+  return message === undefined ? undefined : { code: 'quota-exceeded', message }
 }
 
 function systemNote(facts: WhyFacts): Reason | undefined {

@@ -114,6 +114,7 @@ export class Machine {
       random: new Random(init.seed ?? 1),
       node: init.node ?? node(),
       leases: new StrictSlots(shared).leases,
+      permit: (_, allocation) => allocation,
       witnessOf: () => undefined,
       judge: () => ({ mayBegin: true }),
     })

@@ -289,11 +289,40 @@ quotas('a priority counts only as far as the folder may have it', () => {
   assert.equal(preempted(agents), [])
 })
 
+quotas('system jobs share a limit with other jobs, and keep their places in an update', () => {
+  for (const seed of [1, 2, 3]) {
+    const agents = start('abcd', seed)
+    for (const member of 'abcd') {
+      const node = { ...agents.core(member).view().node(member).body, hasNeighbours: true }
+      agents.tell(member, { type: 'node-changed', node })
+    }
+    setQuota(agents, 'shop', { limit: { instances: 3 } })
+    const stayWithin = (ms) => watch(agents, ms, () => assert.ok(counts(agents, 'shop/')[0] <= 3))
+    agents.submit('b', job('shop/logs', 1, { type: 'system' }))
+    stayWithin(10 * second)
+    const before = running(agents, 'shop/logs')
+    assert.is(before.length, 3)
+    assert.is(agents.core('c').view().why('shop/logs').cause.code, 'quota-exceeded')
+    agents.submit('c', job('shop/web', 2))
+    agents.submit('b', job('shop/logs', 1, { type: 'system' }, 900))
+    stayWithin(90 * second)
+    assert.equal(counts(agents, 'shop/logs', 'shop/web'), [3, 0])
+    assert.not(running(agents, 'shop/logs').some(({ id }) => before.some((old) => old.id === id)))
+    setQuota(agents, 'shop', { limit: { instances: 6 } })
+    agents.advance(30 * second)
+    assert.equal(counts(agents, 'shop/logs', 'shop/web'), [4, 2])
+  }
+})
+
 quotas('what cannot hold is refused', () => {
   const agents = start('a')
   const detailOf = (reply: Reply) => (reply.ok ? 'taken' : reply.problem.detail)
   const submitted = (spec: object) =>
     detailOf(ask(agents, { type: 'submit-job', spec, mode: 'upsert', ifMatch: null, copies: null }))
+  agents.tell('a', {
+    type: 'node-changed',
+    node: { ...agents.core('a').view().node('a')!.body!, hasNeighbours: false },
+  })
   assert.is(submitted(job('ops/logs', 1, { type: 'system' })), 'taken')
   assert.match(detailOf(setQuota(agents, 'ops', { limit: { cpu: 1 } })), /system job ops\/logs/)
   assert.match(detailOf(setQuota(agents, 'shop', {})), /needs one of/)
@@ -304,7 +333,7 @@ quotas('what cannot hold is refused', () => {
   assert.match(submitted(job('shop/eu/big', 1)), /more than the quota of shop allows \(cpu 500\)/)
   assert.match(
     submitted(job('shop/logs', 1, { type: 'system' }, 1)),
-    /cannot apply to a system job/,
+    /system job shop\/logs: upgrade a first/,
   )
   const { hasQuotas: _, ...older } = agents.core('a').view().node('a')!.body!
   agents.tell('a', { type: 'node-changed', node: older })
