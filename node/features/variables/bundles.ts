@@ -1,4 +1,5 @@
 /** The values that a container takes from bundles: its variables, and the files of its directories. */
+
 import { secretNotSet, variableNotSet } from '../../../protocol/placement/job/documents.ts'
 import { type Bundle, type BundleValue, readBundle } from '../../../protocol/records/bundle.ts'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
@@ -11,6 +12,7 @@ import {
   type FileSource,
 } from '../../../protocol/records/job/mount.ts'
 import type { NamedDocument } from '../../../protocol/records/job/placeholder.ts'
+import { accountKind } from '../../cluster/identity/account-bundle.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
 
 /** By names such as `secret.shop/db`. An optional bundle that is not set is left out. */
@@ -93,8 +95,14 @@ export function filesOf(
 export function secretLines(bundles: Bundles): { [name: string]: string } {
   const secrets = Object.entries(bundles).filter(([name]) => name.startsWith('secret.'))
   return Object.fromEntries(
-    secrets.map(([name, bundle]) => [name, Object.values(bundle).map(toText).join('\n')]),
+    secrets.map(([name, bundle]) => [name, hiddenValuesOf(name, bundle).map(toText).join('\n')]),
   )
+}
+
+/** The namespace of a service account is no secret, and is often a part of an image's name. */
+function hiddenValuesOf(name: string, bundle: Bundles[string]): BundleValue[] {
+  const { namespace: _, ...others } = bundle
+  return Object.values(name.endsWith(`.${accountKind}`) ? others : bundle)
 }
 
 function entriesOf(source: EnvSource | FileSource, bundles: Bundles): [string, BundleValue][] {

@@ -93,7 +93,12 @@ function lostVersion(
   )
   const isComplete = known.every(({ replaces }) => !replaces || known.some(isAt(replaces)))
   if (held === undefined || !isComplete) return undefined
-  return known.some(({ replaces }) => replaces && isAt(replaces)(held)) ? undefined : version
+  const isReplaced = (written: Dot): boolean =>
+    known.some((each) => each !== held && each.replaces && isAt(each.replaces)(written))
+  // An agent's correction has the next stamp after its original. It is meant to lose against any other write.
+  const original = held.replaces && known.find(isAt(held.replaces))
+  const isCorrection = original && original.stamp + 1 === held.stamp
+  return isReplaced(held) || (isCorrection && isReplaced(original)) ? undefined : version
 }
 
 type Dot = Pick<Written, 'author' | 'counter'>

@@ -25,10 +25,15 @@ class Follower {
   readonly inventory = new Inventory(this.context)
 
   /** Newest first where `wins`; the write saw the one that was newest, unless it is concurrent. */
-  put(key: string, body: unknown, author: string, how: { at?: number; sees?: boolean } = {}) {
-    const { at = since, sees = true } = how
+  put(
+    key: string,
+    body: unknown,
+    author: string,
+    how: { at?: number; sees?: boolean; missed?: number } = {},
+  ) {
+    const { at = since, sees = true, missed = 0 } = how
     const kept = this.#kept.get(key) ?? []
-    const replaces = sees ? (kept[0] ?? null) : null
+    const replaces = sees ? (kept[missed] ?? null) : null
     const counter = ++this.#counter
     const stamp = at * stampsPerMs
     this.#kept.set(key, [{ author, counter, stamp, replaces, body: body as Value }, ...kept])
@@ -106,6 +111,18 @@ news('a conflict names both versions, where the winner did not know the loser', 
   const winner = follower.inventory.job('web')!.version
   assert.is(change, 'web updated by b')
   assert.is(conflict, `${winner} won over ${loser}`)
+})
+
+news('a correction by an agent loses without a conflict, and an edit does not', () => {
+  for (const [after, events] of [
+    [1 / stampsPerMs, 1],
+    [1, 2],
+  ]) {
+    const follower = new Follower().put(specKey, web(1), 'a')
+    follower.put(specKey, web(2, { priority: 8 }), 'a', { at: since + after }).told(specKey)
+    follower.put(specKey, web(2, { priority: 9 }), 'b', { at: since + 2, missed: 1 })
+    assert.is(follower.told(specKey).length, events)
+  }
 })
 
 news('allocations of others: each change of state or health, once', () => {
