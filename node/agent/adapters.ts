@@ -13,6 +13,7 @@ import type { Context } from '../api/feature.ts'
 import { invalidSetting } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
 import { AccountTokens } from '../cluster/identity/account-token.ts'
+import { authorityCertificate } from '../cluster/identity/authority.ts'
 import { createNetwork } from '../cluster/network/libp2p-network.ts'
 import type { DuplicateAgent, KnownNode, Network } from '../cluster/network/network.ts'
 import { receive } from '../cluster/receive.ts'
@@ -119,7 +120,11 @@ export function createSecrets(
   return new Secrets({
     keyring,
     view,
-    accounts: new AccountTokens({ ...identity, isTrusted }),
+    accounts: new AccountTokens({
+      ...identity,
+      isTrusted,
+      authority: () => authorityCertificate(keyring.keys[0]),
+    }),
     request: (command) => driver.request(command),
   })
 }

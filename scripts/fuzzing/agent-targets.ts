@@ -80,7 +80,12 @@ const logins = () =>
 
 /** It accepts any signature. A real one would refuse each changed token, and hide what comes behind it. */
 const seal: Seal = { sign: () => new Uint8Array(64), verify: () => true }
-const accounts = new AccountTokens({ self: 'n1', seal, isTrusted: (member) => member === 'n1' })
+const accounts = new AccountTokens({
+  authority: () => '',
+  self: 'n1',
+  seal,
+  isTrusted: (member) => member === 'n1',
+})
 const task = { allocation: 'web.0.a1', task: 'main' }
 const accessToken = `stl_${'a1'.repeat(6)}_${'b2'.repeat(24)}`
 const base64 = (text: string) => Buffer.from(text).toString('base64url')

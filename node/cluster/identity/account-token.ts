@@ -16,6 +16,10 @@ export interface AccountClaims extends Account {
   /** The uid of the ServiceAccount. A pod's token has none, because its node does not read objects. */
   readonly uid?: string | undefined
   readonly allocation?: AllocationId | undefined
+  /** The Secret that holds it, or that holds the token with which it was made. */
+  readonly secret?:
+    | { readonly namespace: string; readonly name: string; readonly uid: string }
+    | undefined
   /** The id of the access token with which it was made. */
   readonly parent?: string | undefined
   /** The mark of the cluster's token, if it was made with that. */
@@ -46,6 +50,7 @@ export function accountOfUser(user = ''): Account | undefined {
 export interface AccountTokensInit {
   readonly self: MemberId
   readonly seal: Seal
+  readonly authority: () => string
   /** Whether this is a node of the cluster that has not been revoked. Anybody can make up a node and sign with it. */
   readonly isTrusted: (member: MemberId) => boolean
 }
@@ -55,6 +60,11 @@ export class AccountTokens {
 
   constructor(init: AccountTokensInit) {
     this.#init = init
+  }
+
+  /** The CA certificate of the API that accepts the tokens, as PEM. */
+  authority(): string {
+    return this.#init.authority()
   }
 
   sign(claims: AccountClaims): string {

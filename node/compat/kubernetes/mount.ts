@@ -5,6 +5,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { isKeptInConflict } from '../../../protocol/records/document.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
+import type { Caller } from '../../api/auth/caller.ts'
 import type { Backend } from '../../api/backend.ts'
 import { ControllerSet } from '../../base/controller/controller-set.ts'
 import type { FindLostObjects } from '../../features/conflicts/restoration.ts'
@@ -74,7 +75,7 @@ export function kubernetesDoor(
   const handler = async (request: FastifyRequest, reply: FastifyReply) =>
     inSlices(reply, (await api.get()).answer(request, reply))
   const admitJob = async (caller: Grant, job: JobSpec) => (await api.get()).admitJob(caller, job)
-  const mayReadMetrics = async (caller: Grant) => (await api.get()).mayReadMetrics(caller)
+  const mayReadMetrics = async (caller: Caller) => (await api.get()).mayReadMetrics(caller)
   const lostObjects: FindLostObjects = async (conflicts) =>
     conflicts.some(({ kind, name }) => kind === 'document' && isKeptInConflict(name))
       ? (await api.get()).lostObjects(conflicts)

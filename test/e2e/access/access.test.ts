@@ -261,6 +261,37 @@ access('a ClusterRole adds to view by its label, and a watch ends when it is del
   assert.match(await text(watch), /"ERROR".*cannot watch/)
 })
 
+access('a token Secret works until it is deleted, and gives its writer no new rights', async () => {
+  const shop = '/api/v1/namespaces/shop'
+  await teams.must(`POST ${shop}/serviceaccounts`, { metadata: { name: 'remote' } })
+  await teams.must('POST /apis/rbac.authorization.k8s.io/v1/clusterrolebindings', {
+    metadata: { name: 'remote' },
+    roleRef: { kind: 'ClusterRole', name: 'cluster-admin' },
+    subjects: [{ kind: 'ServiceAccount', name: 'remote', namespace: 'shop' }],
+  })
+  const create = (writer, name) => {
+    const metadata = { name, annotations: { 'kubernetes.io/service-account.name': 'remote' } }
+    return teams.ask(writer, `POST ${shop}/secrets`, {
+      body: { metadata, type: 'kubernetes.io/service-account-token' },
+    })
+  }
+  const weak = await create(tokens.shop, 'weak')
+  assert.equal([weak.status, weak.json.data], [201, undefined])
+  const { data } = (await create(teams.owner, 'remote')).json
+  assert.match(atob(data['ca.crt']), 'BEGIN CERTIFICATE')
+  const statuses = () =>
+    Promise.all(
+      [`GET ${shop}/pods`, 'GET /metrics'].map(
+        async (line) => (await teams.ask(atob(data.token), line)).status,
+      ),
+    )
+  assert.equal(await statuses(), [200, 200])
+  await teams.must(`DELETE ${shop}/secrets/remote`)
+  await create(teams.owner, 'remote')
+  assert.equal(await statuses(), [401, 403])
+  await teams.must(`DELETE ${shop}/secrets/remote`)
+})
+
 access('guessing is cut short, and the guesser locks nobody out', async () => {
   const from = '127.0.0.77'
   const guess = async (i: number) =>

@@ -1,6 +1,7 @@
 /** ServiceAccounts, as whom pods ask the API. Each namespace has the account `default`. */
 
 import { randomUUID } from 'node:crypto'
+import type { AccountClaims } from '../../../cluster/identity/account-token.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { type Named, timeAt } from '../objects/object.ts'
 import type { State } from '../store/state.ts'
@@ -8,6 +9,7 @@ import { parseKey, sortedStems } from '../store/stems.ts'
 import { age } from './columns.ts'
 import { namespaces, uidOfNamespace } from './namespaces.ts'
 import { type Held, type Resource, storedKind } from './resource.ts'
+import { secrets } from './settings.ts'
 
 const stored = storedKind('v1', 'ServiceAccount', 'serviceaccounts')
 
@@ -46,6 +48,17 @@ export function uidOfAccount(state: State, account: Named): string | undefined {
   if (written !== undefined || account.name !== 'default') return written?.object.metadata.uid
   const around = uidOfNamespace(state, account.namespace)
   return around && defaultUidIn(around)
+}
+
+/** Says which object of the token was deleted, even if another one has its name now. */
+export function whyRevoked(state: State, claims: AccountClaims): string | undefined {
+  const uid = uidOfAccount(state, claims)
+  if (uid === undefined || uid !== (claims.uid ?? uid))
+    return `the service account ${claims.name} of this token was deleted`
+  const { secret } = claims
+  if (secret && secrets.objectsAt(state, secret)[0]?.object.metadata.uid !== secret.uid)
+    return `the Secret ${secret.name} of this token was deleted`
+  return undefined
 }
 
 function defaultUidIn(namespaceUid: string): string {

@@ -16,8 +16,6 @@ const keys: Column = [
   ({ data, binaryData }) => Object.keys({ ...data, ...binaryData }).length,
 ]
 
-const noToken = 'no token is put into this Secret: `kubectl create token ACCOUNT` creates one'
-
 export const configMaps: Resource = {
   ...withSettings(storedKind('v1', 'ConfigMap', 'configmaps')),
   source: 'documents',
@@ -38,7 +36,6 @@ export function withSettings(kind: ReturnType<typeof storedKind>) {
     write: (state: State, object: KubeObject, held: Held | undefined): Plan => ({
       ...kind.write(state, object),
       steps: stepsFor(state, object, held?.object),
-      warnings: object.type === 'kubernetes.io/service-account-token' ? [noToken] : [],
     }),
     remove: (state: State, held: Held): Plan => ({
       ...kind.remove(state, held),

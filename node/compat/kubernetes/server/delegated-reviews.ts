@@ -5,7 +5,7 @@ import type { Caller } from '../../../api/auth/caller.ts'
 import { identify, identifyFor } from '../../../api/auth/identify.ts'
 import { accountAudience } from '../../../cluster/identity/account-token.ts'
 import { RequestProblem } from '../../../http/problem.ts'
-import { uidOfAccount } from '../kinds/service-accounts.ts'
+import { uidOfAccount, whyRevoked } from '../kinds/service-accounts.ts'
 import type { Fields } from '../objects/object.ts'
 import { invalid } from '../objects/refusals.ts'
 import { boundRules } from '../rbac/decide.ts'
@@ -22,8 +22,8 @@ export function tokenReview(state: State, caller: Caller, { token, audiences }: 
   if (typeof holder === 'string') return { user: {}, error: holder }
   const { claims } = holder
   const uid = claims && uidOfAccount(state, claims)
-  if (claims !== undefined && (uid === undefined || uid !== (claims.uid ?? uid)))
-    return { user: {}, error: `the service account ${claims.name} of this token was deleted` }
+  const error = claims && whyRevoked(state, claims)
+  if (error !== undefined) return { user: {}, error }
   const own = claims?.audiences ?? [accountAudience]
   return {
     authenticated: true,

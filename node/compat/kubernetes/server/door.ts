@@ -5,6 +5,7 @@ import type { ConflictView } from '../../../../protocol/contract/conflict.ts'
 import type { Grant } from '../../../../protocol/records/access-token.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
+import type { Caller } from '../../../api/auth/caller.ts'
 import type { Backend } from '../../../api/backend.ts'
 import type { Controller } from '../../../base/controller/controller.ts'
 import { whenLoaded } from '../../../cluster/checked-view.ts'
@@ -14,6 +15,7 @@ import { wantsUpgrade } from '../../../http/upgrade.ts'
 import { apiVersionOf, proxiedApis } from '../aggregation/api-services.ts'
 import { definitionsPlural, readDefinitions } from '../custom/catalog.ts'
 import { whenConverted } from '../custom/conversion.ts'
+import { whyRevoked } from '../kinds/service-accounts.ts'
 import { takenNodePorts } from '../kinds/services.ts'
 import type { OnError } from '../mount.ts'
 import { isCustom } from '../objects/groups.ts'
@@ -83,9 +85,11 @@ export class Door {
   }
 
   /** This is for the agent's own `/metrics`. */
-  async mayReadMetrics(grant: Grant): Promise<boolean> {
+  async mayReadMetrics(caller: Caller): Promise<boolean> {
     await this.store.catchUp()
-    return mayReadMetrics(this.store.state(), grant)
+    const state = this.store.state()
+    const isRevoked = caller.claims?.uid && whyRevoked(state, caller.claims)
+    return !isRevoked && mayReadMetrics(state, caller)
   }
 
   /** Returns the body of the answer, or `reply` if it has answered by itself. Throws a StatusError. */

@@ -3,9 +3,13 @@
 import type { FastifyRequest } from 'fastify'
 import { check } from '../../../../protocol/base/schema.ts'
 import { grantSchema } from '../../../../protocol/records/access-token.ts'
-import { callerOf, setCaller } from '../../../api/auth/caller.ts'
-import { accountAudience, accountOfUser } from '../../../cluster/identity/account-token.ts'
-import { uidOfAccount } from '../kinds/service-accounts.ts'
+import { type Caller, callerOf, setCaller } from '../../../api/auth/caller.ts'
+import {
+  type AccountClaims,
+  accountAudience,
+  accountOfUser,
+} from '../../../cluster/identity/account-token.ts'
+import { whyRevoked } from '../kinds/service-accounts.ts'
 import { type Fields, timeAt } from '../objects/object.ts'
 import { invalid, withCode } from '../objects/refusals.ts'
 import { checkFields } from '../schema/check.ts'
@@ -45,8 +49,8 @@ export function impersonate(state: State, request: FastifyRequest): void {
 export function requireSameAccount(state: State, request: FastifyRequest): void {
   const { claims } = callerOf(request)
   if (claims?.uid === undefined) return
-  if (claims.uid === uidOfAccount(state, claims)) return
-  throw withCode(401, `the service account ${claims.name} of this token was deleted`)
+  const reason = whyRevoked(state, claims)
+  if (reason !== undefined) throw withCode(401, reason)
 }
 
 const tokenRequest = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest' }
@@ -57,7 +61,18 @@ const seconds = { least: 600, usual: 3600, most: 365 * 86_400 }
 /** A token has them twice, and must fit into a header. */
 const audiencesLengthMax = 2048
 
-/** The new token has the folders of its maker, and ends with the token or the pod with which it was made. */
+/** A new token has the folders of its maker, and ends with the token or the pod with which it was made. */
+export function boundsOf(
+  caller: Caller,
+): Pick<AccountClaims, 'parent' | 'allocation' | 'mark' | 'folders'> {
+  const {
+    parent = caller.kind === 'token' ? caller.id : undefined,
+    allocation,
+    mark = caller.mark,
+  } = caller.claims ?? {}
+  return { parent, allocation, mark, folders: caller.folders ?? undefined }
+}
+
 export function createToken(call: Call): Fields {
   const [caller, state] = [callerOf(call.request), call.store.state()]
   const { spec = {} }: Fields = checkFields(tokenRequest, bodyOf(call), 'Ignore').object
@@ -67,12 +82,7 @@ export function createToken(call: Call): Fields {
   if (remarks.length > 0) throw invalid(tokenRequest, name, remarks)
   const expirationSeconds = Math.min(spec.expirationSeconds ?? seconds.usual, seconds.most)
   const expiresAt = state.now + 1000 * expirationSeconds
-  const {
-    parent = caller.kind === 'token' ? caller.id : undefined,
-    allocation,
-    mark = caller.mark,
-  } = caller.claims ?? {}
-  const bounds = { expiresAt, parent, allocation, mark, folders: caller.folders ?? undefined }
+  const bounds = { ...boundsOf(caller), expiresAt, secret: caller.claims?.secret }
   const audiences: string[] | undefined = spec.audiences?.length ? spec.audiences : undefined
   const token = call.backend.accounts!.sign({ namespace, name, uid, audiences, ...bounds })
   call.reply.code(201)

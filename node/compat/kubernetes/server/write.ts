@@ -27,6 +27,7 @@ import {
 } from './draft.ts'
 import { findWritten, shown } from './read.ts'
 import { isReviewed, type Projection, reviewWrite } from './review.ts'
+import { withAccountToken } from './token-secrets.ts'
 
 export function create(call: Call): Promise<KubeObject> {
   const body = objectIn(call)
@@ -92,8 +93,9 @@ export function save(call: Call, wanted: Change, projection?: Projection): Promi
     review: isSlow ? (held) => reviewInSteps(call, wanted, held, projection) : undefined,
     decide(state, held, reviewed) {
       if (reviewed !== undefined && held === undefined) requireNamespace(call, state)
-      const { object, warnings } =
+      const draft =
         reviewed ?? validated(call, draftOf(call, state, wantedBy(call, state, wanted, held), held))
+      const { object, warnings } = withAccountToken(call, state, draft)
       const plan = planOf(call, state, object, held)
       const answer = () => answerOf(call, object, held)
       return { plan, warnings: [...warnings, ...(plan.warnings ?? [])], answer }
