@@ -63,6 +63,8 @@ const taskSchema = object({
   failingCheckCause: optional(reasonSchema),
   /** What is wrong with it although it runs. */
   conditions: optional(conditionsSchema),
+  /** What its last run has left in its `docker.resultFile`. */
+  result: optional(anyText),
 })
 
 export const allocationShape = objectShape('Allocation', {

@@ -254,6 +254,9 @@ export const limits = {
   removedVolumes: 64,
   /** Why a task ended or an allocation failed: five lines of a terminal, in every member's copy. */
   reasonLength: 400,
+  /** What is kept of the `resultFile` of one task, and of all tasks of an allocation. Kubernetes has the same limits. */
+  taskResultBytes: 4 * kib,
+  allocationResultBytes: 12 * kib,
   /** The code and the facts of a reason, as JSON. */
   causeLength: 2048,
   /** The items of a fact that is a list. */

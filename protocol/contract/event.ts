@@ -95,6 +95,7 @@ export type Event =
       readonly task: string
       readonly exitCode: number | null
       readonly reason: Reason
+      readonly result?: string
     }
   | {
       readonly type: 'handoff-ended'
@@ -164,4 +165,5 @@ export interface ObservedTask {
   readonly containerId: string | null
   readonly ports: { readonly [name: string]: number }
   readonly exitCode: number | null
+  readonly result?: string
 }

@@ -233,6 +233,7 @@ function shownTask(task: TaskStatus) {
     ...(cause && { reason: cause.message, cause }),
     ...(failingCheckCause && { failingCheck: failingCheckCause.message, failingCheckCause }),
     ...(task.conditions && { conditions: task.conditions }),
+    ...(task.result !== undefined && { result: task.result }),
   }
 }
 

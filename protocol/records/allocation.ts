@@ -79,6 +79,10 @@ export interface TaskStatus {
   readonly role?: TaskRole
   /** The digest of the image that it last started with, or the id of a local image. Older agents do not write it. */
   readonly image?: string
+  /** With `docker.inPlace`: the image that its last start has named. */
+  readonly imageName?: string
+  /** What its last run has left in its `docker.resultFile`. */
+  readonly result?: string
 }
 
 /** The body of an allocation's record. */
@@ -301,6 +305,8 @@ const taskStatusSchema = object(
     conditions: optional(conditionsSchema),
     role: optional(roleSchema),
     image: optional(text({ max: 256 })),
+    imageName: optional(text({ max: 512 })),
+    result: optional(text({ max: limits.taskResultBytes })),
   },
   open,
 )

@@ -84,8 +84,8 @@ export interface NodeBody {
    */
   readonly hasInstanceControls?: boolean | undefined
   /**
-   * Its agent knows the job fields `neighbours`, `values`, `batch.failFast` and `batch.waitForImage`, and a service's
-   * `meshPort` and `hostname`.
+   * Its agent knows the job fields `neighbours`, `values`, `batch.failFast`, `batch.waitForImage`, `docker.inPlace` and
+   * `docker.resultFile`, and a service's `meshPort` and `hostname`. It applies quota limits to system jobs.
    */
   readonly hasNeighbours?: boolean | undefined
   /** Its agent was told to join other machines, so it is no cluster by itself. Left out otherwise. */

@@ -72,6 +72,7 @@ export const exitCodes = {
   'not-running': code('The task was not running.'),
   'check-failed': code('A health check fails.', 'check'),
   'address-changed': code('The task was restarted because the address of its node changed.'),
+  'image-changed': code('A container with `inPlace` was restarted with a new image.'),
   'last-task-skipped': code('A task with `role: last` did not run.'),
   'last-task-timeout': code('A task with `role: last` did not finish within `stopGrace`.'),
 }

@@ -25,12 +25,12 @@ export function reservedWeight(key: string, body: Value): number {
   return allocationWeight + allocation.tasks.length * taskWeight
 }
 
-/** Cuts the messages of the tasks, so that the record fits its reserved weight. All codes stay. */
+/** Cuts the messages of the tasks and drops their results, so that the record fits its reserved weight. All codes stay. */
 export function withShortMessages(body: AllocationBody): AllocationBody {
   return { ...body, tasks: body.tasks.map(shortStatus) }
 }
 
-function shortStatus(task: TaskStatus): TaskStatus {
+function shortStatus({ result: _, ...task }: TaskStatus): TaskStatus {
   const reason = shortReason(readReason('task', task))
   const check = shortReason(failingCheckOf(task))
   const conditions = task.conditions?.map((each) => ({ ...each, message: cut(each.message) }))

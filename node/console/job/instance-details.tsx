@@ -93,6 +93,15 @@ function Tasks({ allocation }: { allocation: Allocation }) {
             </div>
           ),
       )}
+      {tasks.map(
+        ({ name, result }) =>
+          result && (
+            <div key={name}>
+              <dt>Result ({name})</dt>
+              <dd class="mono">{harmless(result, 300)}</dd>
+            </div>
+          ),
+      )}
       {address !== undefined && (
         <div>
           <dt>IP address</dt>

@@ -1,9 +1,11 @@
 /** Turns each failure of a task on this node into a `task-failed` event, with the task's last log lines. */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { millisOf } from '../../../protocol/base/id.ts'
 import type { ObservedTask } from '../../../protocol/contract/event.ts'
 import type { AllocationView } from '../../../protocol/contract/view.ts'
 import { secretsOf } from '../../../protocol/placement/job/documents.ts'
+import { changedImage } from '../../../protocol/placement/tasks/in-place.ts'
 import { endOf } from '../../../protocol/placement/tasks/task-state.ts'
 import type { TaskStatus } from '../../../protocol/records/allocation.ts'
 import { readBundle } from '../../../protocol/records/bundle.ts'
@@ -97,9 +99,10 @@ export class TaskFailures {
     if (end.type === 'task-stopped')
       return !isStopping || isReplaced ? status.failingCheck : undefined
     if (isStopping && status.role !== 'last') return undefined
-    if (end.exitCode !== 0) return end.reason.message
     const spec = specOf(view, allocation)
     const task = spec?.tasks.find(({ name }) => name === end.task)
+    if (changedImage({ spec: task, status }) !== undefined) return undefined
+    if (end.exitCode !== 0) return end.reason.message
     const mayEnd = status.role !== undefined || spec?.type !== 'service' || task?.mayFinish
     return mayEnd ? undefined : end.reason.message
   }

@@ -149,6 +149,7 @@ export interface TaskExit {
   /** null when it is unknown. */
   readonly exitCode: number | null
   readonly reason: Reason
+  readonly result?: string
 }
 
 export interface Runtime {

@@ -29,7 +29,7 @@ import { type PlannedEnd, plannedEndOf } from '../tasks/planned-end.ts'
 import type { RunStep, Step } from '../tasks/step.ts'
 import { notDurableRetryMs } from '../tasks/task-answers.ts'
 import { type Owner, TaskGroup } from '../tasks/task-group.ts'
-import type { Kind } from '../tasks/task-state.ts'
+import type { Ended, Kind } from '../tasks/task-state.ts'
 import type { FoundTasks } from './found-tasks.ts'
 import { PortReservation, wantedPorts } from './port-reservation.ts'
 import { notInTime, Proof } from './proof.ts'
@@ -137,7 +137,10 @@ export class AllocationRunner implements Owner {
 
   /** Takes over an edit of the job. Only its services concern an allocation of another version. */
   useSpec(spec: JobSpec, isCurrent: boolean): void {
-    if (isCurrent) this.#spec = spec
+    if (isCurrent && spec !== this.#spec) {
+      this.#spec = spec
+      this.#tasks.useImages(spec)
+    }
     this.#stopDelay.noteServices(spec)
   }
 
@@ -250,8 +253,8 @@ export class AllocationRunner implements Owner {
     this.#tasks.onStopped(id, exitCode, now)
   }
 
-  onTaskExited(task: string, exitCode: number | null, reason: Reason, now: Millis): void {
-    this.#tasks.onExited(task, exitCode, reason, now)
+  onTaskExited(task: string, end: Ended, now: Millis): void {
+    this.#tasks.onExited(task, end, now)
   }
 
   onCheckReported(task: string, check: number, report: CheckReport): void {

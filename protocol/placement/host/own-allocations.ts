@@ -236,10 +236,8 @@ export class OwnAllocations {
         })
       case 'handoff-ended':
         return this.#answer(event.id, (runner) => this.handoffs.onResult(runner, event, now))
-      case 'task-exited': {
-        const { allocation, task, exitCode, reason } = event
-        return this.#tell(allocation, (runner) => runner.onTaskExited(task, exitCode, reason, now))
-      }
+      case 'task-exited':
+        return this.#tell(event.allocation, (runner) => runner.onTaskExited(event.task, event, now))
       case 'check-reported': {
         const { allocation, task, check } = event
         return this.#tell(allocation, (runner) => runner.onCheckReported(task, check, event))

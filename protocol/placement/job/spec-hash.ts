@@ -49,19 +49,27 @@ export function isSameWork(a: JobSpec, b: JobSpec): boolean {
   return (
     a.type === b.type &&
     hasGuards(a) === hasGuards(b) &&
-    isSameContent(a.tasks as Value, b.tasks as Value) &&
+    isSameContent(tasksOf(a) as Value, tasksOf(b) as Value) &&
     isSameContent(volumesOf(a) as Value, volumesOf(b) as Value)
   )
 }
 
 /** A spec never changes, and its job is put together anew whenever one of its records has changed. */
 export const specHashOf = remembered((spec: JobSpec) => {
-  const { type, tasks, constraints } = spec
+  const { type, constraints } = spec
+  const tasks = tasksOf(spec)
   const volumes = spec.volumes && volumesOf(spec)
   return fingerprint(
     canonicalText({ type, tasks, volumes, constraints, singleton: hasGuards(spec) }),
   )
 })
+
+/** Leaves out the images that a running allocation can change. */
+function tasksOf({ tasks }: JobSpec): JobSpec['tasks'] {
+  return tasks.map((task) =>
+    task.docker?.inPlace ? { ...task, docker: { ...task.docker, image: '' } } : task,
+  )
+}
 
 /** The guard of a task in a strict slot begins with the task. Undefined if no field but `volumes` asks for one. */
 function hasGuards({ singleton }: Pick<JobSpec, 'singleton'>): true | undefined {

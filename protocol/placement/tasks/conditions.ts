@@ -3,7 +3,7 @@ import type { Millis } from '../../base/id.ts'
 import { type Condition, conditionOf } from '../../records/condition.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { Reason } from '../../records/reasons.ts'
-import { settled, type TaskRun, withConditions } from './task-state.ts'
+import { restarted, type TaskRun, withConditions } from './task-state.ts'
 
 export interface Examined {
   readonly task: string
@@ -29,16 +29,7 @@ export function hasMoved({ restartCause }: TaskRun): boolean {
   return restartCause?.code === 'address-changed'
 }
 
-/** That is no fault of the task, so it costs no restart attempt and has no back-off. */
 export function restartedForAddress(run: TaskRun, now: Millis): TaskRun {
-  const over = settled(run, run.status.exitCode, {
-    code: 'address-changed',
-    message: "restarted, because the node's address changed",
-  })
-  const status = {
-    ...over.status,
-    state: 'backing-off' as const,
-    restarts: run.status.restarts + 1,
-  }
-  return { ...over, status, retryAt: now }
+  const message = "restarted, because the node's address changed"
+  return restarted(run, { code: 'address-changed', message }, now)
 }

@@ -13,6 +13,7 @@ import {
   type Ended,
   ended,
   mayHaveRun,
+  restarted,
   settled,
   started,
   startPutOff,
@@ -70,6 +71,7 @@ export function onStopped(
   const cause = run.restartCause
   if (stopped.mayRun || isStopping(run, facts) || cause === null) return stopped
   if (hasMoved(run)) return restartedForAddress(stopped, now)
+  if (cause.code === 'image-changed') return restarted(stopped, cause, now)
   return onEnded(stopped, { exitCode: stopped.status.exitCode, reason: cause }, facts, now)
 }
 

@@ -2,6 +2,7 @@
  * The tasks of one allocation. Everything that happens to them is first noted in their state. Then `goOn` or `windDown`
  * asks for whatever the state lacks. So answers may come in any order, and nothing is asked for twice.
  */
+
 import type { EffectId, Millis } from '../../base/id.ts'
 import type { EffectSink, GivenValues } from '../../contract/effect.ts'
 import type { EffectFailed, ObservedTask } from '../../contract/event.ts'
@@ -14,7 +15,9 @@ import { stopRetryAfterMs } from '../job/restart.ts'
 import { type Examined, examined, movedAddress } from './conditions.ts'
 import { type EndRule, endRuleOf } from './end-rule.ts'
 import type { CheckReport } from './health.ts'
+import { changedImage, withImageOf } from './in-place.ts'
 import { type PlannedEnd, stoppedFor } from './planned-end.ts'
+import { withResult } from './result.ts'
 import type { RunStep } from './step.ts'
 import {
   type EndFacts,
@@ -38,9 +41,11 @@ import { startTask, stopTask, unwatchChecks, watchChecks } from './task-effects.
 import { begunAnew, isMain, isQuiet, mayStart, mayStop, nextLast } from './task-order.ts'
 import {
   checkReported,
+  type Ended,
   ended,
   type Kind,
   reattached,
+  restarted,
   settled,
   stopFailed,
   type TaskRun,
@@ -144,6 +149,10 @@ export class TaskGroup {
     return this.#runs.flatMap((run) => momentsOf(run, isStopping))
   }
 
+  useImages(spec: JobSpec): void {
+    this.#runs = this.#runs.map((run) => withImageOf(spec, run))
+  }
+
   /** The driver may have dropped requests to watch the checks, while the disk refused writes. */
   repeatWatches(): void {
     this.#runs = this.#runs.map((run) => ({ ...run, isWatched: false }))
@@ -157,9 +166,14 @@ export class TaskGroup {
   ): void {
     const { healthy: wasHealthy, isStandby = false } = this.#owner.body
     const facts = { wasHealthy, wasStandby: isStandby, unanswered, now }
-    this.#runs = this.#runs.map((run) =>
-      reattached(run, found.get(run.status.name), this.#endRule(run), facts),
-    )
+    this.#runs = this.#runs.map((run) => {
+      const observed = found.get(run.status.name)
+      // The earlier agent may have stopped it for its new image. That exit code says nothing about its work.
+      const cause = run.mayRun && observed?.running === false && changedImage(run)
+      if (cause) return restarted(run, cause, now)
+      const noted = withResult(run, observed?.result, this.#runs.length)
+      return reattached(noted, observed, this.#endRule(run), facts)
+    })
     const isStopping = this.#owner.plannedEnd !== undefined
     const { spec, body } = this.#owner
     if (spec?.type === 'batch' && !mayRepeat(spec, triesOf(body))) return
@@ -181,10 +195,11 @@ export class TaskGroup {
     )
   }
 
-  onExited(task: string, exitCode: number | null, reason: Reason, now: Millis): void {
+  onExited(task: string, end: Ended, now: Millis): void {
     this.#update(
       (run) => run.status.name === task,
-      (run) => onExited(run, { exitCode, reason }, this.#endFacts(run), now),
+      (run) =>
+        onExited(withResult(run, end.result, this.#runs.length), end, this.#endFacts(run), now),
     )
   }
 
@@ -269,7 +284,8 @@ export class TaskGroup {
       return step.now < heldUntil || !mayStart(run, this.#runs) ? run : this.#start(run, step)
     if (!run.mayRun) return run
     const { spec, body } = this.#owner
-    const cause = run.restartCause ?? movedAddress(run, spec) ?? failedCheck(run, step.now)
+    const cause =
+      run.restartCause ?? movedAddress(run, spec) ?? changedImage(run) ?? failedCheck(run, step.now)
     if (cause !== null) return stopTask({ ...run, restartCause: cause }, body, step)
     return watchChecks(run, spec, body, step)
   }

@@ -77,6 +77,7 @@ export interface TaskRun {
 export interface Ended {
   readonly exitCode: number | null
   readonly reason: Reason
+  readonly result?: string
 }
 
 const freshStatus = {
@@ -125,8 +126,9 @@ export function startAsked(run: TaskRun, id: EffectId): TaskRun {
     !run.mayRun,
     'a task was started again before it was certain that its last run had ended',
   )
-  const { conditions: _, ...rest } = run.status
-  const status = { ...rest, state: 'starting' as const, pid: null, containerId: null }
+  const { conditions: _, result: __, ...rest } = run.status
+  const image = run.spec?.docker?.inPlace && { imageName: run.spec.docker.image }
+  const status = { ...rest, ...image, state: 'starting' as const, pid: null, containerId: null }
   const asked = { starting: id, mayRun: true, isUnobserved: false }
   return { ...run, status, ...asked, retryAt: null, earlyExit: null }
 }
@@ -236,6 +238,13 @@ export function ended(run: TaskRun, end: Ended, rule: EndRule, now: Millis): Tas
   const { restarts } = run.status
   const status = { ...failed.status, state: 'backing-off' as const, restarts: restarts + 1 }
   return { ...failed, status, retryAt: now + delayMs }
+}
+
+/** The restart is no fault of the task, so it costs no attempt and has no back-off. */
+export function restarted(run: TaskRun, reason: Reason, now: Millis): TaskRun {
+  const stopped = over(run, run.status.exitCode, reason)
+  const restarts = run.status.restarts + 1
+  return { ...stopped, status: { ...stopped.status, state: 'backing-off', restarts }, retryAt: now }
 }
 
 /** The task has ended and is not started again. */

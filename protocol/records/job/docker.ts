@@ -371,6 +371,17 @@ export const dockerSchema = part({
     "Recreates the container on each restart, discarding its files. Only the last two containers' logs are kept.",
     optional(boolean()),
   ),
+  inPlace: described(
+    'A new `image` replaces only this container, in all running instances at once and without a rollout. ' +
+      'Its tag is not pinned to a digest. Implies `fresh`.',
+    optional(boolean()),
+  ),
+  resultFile: described(
+    "A file that the container may write. When it ends, the first 4 KiB become the task's `result`, and 12 KiB " +
+      'for all tasks together. Implies `fresh`.',
+    optional(absolutePath),
+    '/tmp/result',
+  ),
   privileged: described(
     "Gives the container all capabilities and devices, and so control of its node. The image must be in the node's " +
       '`--privileged-images`.',

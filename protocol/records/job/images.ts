@@ -18,9 +18,9 @@ export const imagesSchema: Schema<Images> = dictionary(
   limits.tasksPerJob,
 )
 
-/** Whether the image comes from a registry by a tag, which may move. */
+/** Whether the image comes from a registry by a tag, which may move and is therefore pinned. */
 export function hasTag(docker: DockerSpec | undefined): docker is DockerSpec {
-  if (docker === undefined || docker.archive !== undefined) return false
+  if (docker === undefined || docker.archive !== undefined || docker.inPlace) return false
   return docker.pull !== 'never' && !docker.image.includes('@')
 }
 

@@ -142,4 +142,56 @@ containers('a pod that never restarts waits for its image', async () => {
   await podWhen('late', ({ phase }) => phase === 'Succeeded')
 })
 
+for (const restartPolicy of ['Always', 'Never'])
+  containers(`a new image replaces one container in place, with ${restartPolicy}`, async () => {
+    const name = `swap-${restartPolicy.toLowerCase()}`
+    const both = ['a', 'b'].map((each) =>
+      container(each, 'sleep 999', { imagePullPolicy: 'Never' }),
+    )
+    await create(name, { restartPolicy, containers: both })
+    const pod = await podWhen(name, ({ containerStatuses: all }) =>
+      all?.every(({ started }) => started),
+    )
+    const setImage = async (image) => {
+      pod.spec.containers[0].image = image
+      const answer = await cluster.agents[0].request('PUT', `${pods}/${name}`, {
+        ...pod,
+        metadata: { name },
+      })
+      assert.ok(answer.ok, await answer.text())
+    }
+    await setImage('default/absent:1')
+    const waiting = await podWhen(
+      name,
+      ({ containerStatuses: [a] }) => a.state.waiting?.reason === 'ImagePullBackOff',
+    )
+    assert.match(waiting.status.containerStatuses[0].state.waiting.message, 'default/absent:1')
+    await new Docker().getImage(bed.image).tag({ repo: 'local/next', tag: '2' })
+    await setImage('local/next:2')
+    const { status } = await podWhen(name, ({ containerStatuses: [a] }) => a.started)
+    const [a, b] = status.containerStatuses
+    const { Config } = await new Docker().getContainer(a.containerID.split('//')[1]).inspect()
+    assert.equal([a.image, Config.Image], ['local/next:2', 'local/next:2'])
+    assert.ok(a.restartCount > 0)
+    assert.equal([b.containerID, b.restartCount], [pod.status.containerStatuses[1].containerID, 0])
+  })
+
+containers('any user can leave a termination message, of up to 4 KiB', async () => {
+  const securityContext = { runAsUser: 1000, readOnlyRootFilesystem: true }
+  await create('last-words', {
+    restartPolicy: 'Never',
+    containers: [
+      container('a', 'printf 42 > /dev/termination-log', { securityContext }),
+      container('b', 'yes | head -c 9000 > /out/result; exit 1', {
+        terminationMessagePath: '/out/result',
+      }),
+    ],
+  })
+  const { status } = await podWhen('last-words', ({ phase }) => phase === 'Failed')
+  assert.equal(
+    status.containerStatuses.map(({ state }) => state.terminated.message),
+    ['42', 'y\n'.repeat(2048)],
+  )
+})
+
 containers.run()

@@ -132,7 +132,7 @@ function containerStatus(instance: Instance, { name, image = '' }: Fields, isNew
   const task = body.tasks.find((each) => each.name === name)
   // A start that has failed, as for lack of the image, is no restart in Kubernetes.
   const restartCount = task?.startedAt == null ? 0 : task.restarts
-  const about = { name, image, imageID: '', restartCount }
+  const about = { name, image: task?.imageName ?? image, imageID: '', restartCount }
   if (task === undefined) return { ...about, ready: false, started: false, state: { waiting: {} } }
   const started = task.state === 'running' && state !== 'lost'
   const isAnotherWrong = body.tasks.some(
@@ -162,6 +162,7 @@ function stateOf(instance: Instance, task: TaskStatus, isNew: boolean): Fields {
 }
 
 const waitingReasons: { readonly [Code in ReasonCode]?: string } = {
+  'image-changed': 'ContainerCreating',
   'image-missing': 'ImagePullBackOff',
   'image-unsigned': 'ImagePullBackOff',
   'registry-unavailable': 'ImagePullBackOff',
@@ -173,14 +174,15 @@ const waitingReasons: { readonly [Code in ReasonCode]?: string } = {
 }
 
 export function waitingReason(task: TaskStatus): string {
-  if (task.exitCode !== null) return 'CrashLoopBackOff'
   const code = readReason('task', task)?.code ?? 'unknown'
-  return Object.hasOwn(waitingReasons, code) ? waitingReasons[code]! : 'RunContainerError'
+  if (Object.hasOwn(waitingReasons, code)) return waitingReasons[code]!
+  return task.exitCode === null ? 'RunContainerError' : 'CrashLoopBackOff'
 }
 
 /** The record does not say when a task has ended, so this is the time of the record. */
 function endOf({ changed }: Instance, task: TaskStatus): Fields {
-  const { exitCode, reason: message, startedAt } = task
+  const { exitCode, startedAt } = task
+  const message = task.result ?? task.reason
   const failure = readReason('task', task)?.code === 'out-of-memory' ? 'OOMKilled' : 'Error'
   const reason = exitCode === 0 ? 'Completed' : failure
   const started = startedAt !== null && { startedAt: timeAt(startedAt) }

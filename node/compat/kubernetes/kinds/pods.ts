@@ -161,12 +161,16 @@ function write(state: State, object: KubeObject, held: HeldPod | undefined): Pla
     // The node is a part of the wish only if the client has named it at first.
     const spec = owner.object.spec.nodeName ? object.spec : without(object.spec, 'nodeName')
     const plan = planWorkload(state, { ...object, spec }, owner)
-    if (isEqual(spec, owner.object.spec)) return plan
+    if (owner.job.spec.tasks[0]!.docker?.inPlace || isEqual(spec, owner.object.spec)) return plan
     const warning = 'a change of spec restarts all containers of the pod, possibly on another node'
     return { ...plan, warnings: [...(plan.warnings ?? []), warning] }
   }
   const message = 'Forbidden: this pod is an instance of a job. Change its workload instead'
-  if (!isEqual(object.spec.containers, held.object.spec.containers))
+  if (
+    ['containers', 'tolerations'].some(
+      (field) => !isEqual(object.spec[field] ?? [], held.object.spec[field] ?? []),
+    )
+  )
     throw invalid(pods, object.metadata.name, [{ path: 'spec', message }])
   // A pod that was given up goes on if its node returns, so only a client's deletion is stored.
   const deletionTimestamp = held.instance.note?.object.metadata.deletionTimestamp

@@ -1,10 +1,11 @@
 /** A container of a pod becomes a task of the same name. */
+import { posix } from 'node:path'
 import { withoutPlaceholders } from '../../../../protocol/records/job/placeholder.ts'
 import { loginsOf } from './account.ts'
 import { type DockerDraft, type TaskDraft, unlessEmpty } from './draft.ts'
 import { needsExpansion, readEnvironment } from './environment.ts'
 import type { Fields, Labels } from './fields.ts'
-import { type Pod, readNetwork, runningJob } from './pod.ts'
+import { mayUse, type Pod, readNetwork, runningJob } from './pod.ts'
 import type { PodPorts } from './ports.ts'
 import { readLifecycle, readProbes } from './probes.ts'
 import { readResources } from './resources.ts'
@@ -31,16 +32,13 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
     expand: needsExpansion([...entrypoint, ...args, ...Object.values(env)]) || undefined,
     ...{ directory: container.text('workingDir'), envFrom: unlessEmpty(envFrom), limits },
     fresh: true,
+    inPlace: (pod.kind === 'Pod' && mayUse(pod, 'inPlace')) || undefined,
+    resultFile: readResultFile(container, pod),
     ...readNetwork(pod),
     ...readInput(container),
     ...readSecurity(spec, container),
     ...readMounts(container, volumes, { pod, env }),
   }
-  container.ignore(
-    'terminationMessagePath',
-    'the termination reason is the exit code',
-    '/dev/termination-log',
-  )
   container.ignore('terminationMessagePolicy', 'the last lines are in the log', 'File')
   return {
     ...{ name: container.required('name'), ...roleOf(container, spec), docker },
@@ -54,6 +52,13 @@ export function readContainer(container: Fields, { pod, ports, volumes }: Shared
     ),
     revision: pod.hash,
   }
+}
+
+function readResultFile(container: Fields, pod: Pod): string | undefined {
+  const [field, usual] = ['terminationMessagePath', '/dev/termination-log']
+  if (mayUse(pod, 'resultFile')) return posix.resolve('/', container.text(field) || usual)
+  container.ignore(field, 'it needs a new template, and agents newer than 0.2.0', usual)
+  return undefined
 }
 
 /** A new label or annotation of a bare pod does not change its environment. */

@@ -101,6 +101,11 @@ export function runsWithout({ around, hash }: Pod, field: keyof DockerSpec): boo
   return tasks.length > 0 && tasks.every(({ docker }) => docker?.[field] === undefined)
 }
 
+/** A template keeps what it began with. A new one gets the field once all agents know it. */
+export function mayUse(pod: Pod, field: 'inPlace' | 'resultFile'): boolean {
+  return runningJob(pod) ? !runsWithout(pod, field) : hasNewAgents(pod, 'hasNeighbours')
+}
+
 /** Refuses a field that becomes one of the job which an agent of the cluster does not know. */
 export function requireNewAgents({ around }: Pod, fields: Fields, name: string): void {
   const older = around.olderNode?.()

@@ -90,8 +90,7 @@ function podOf(
   const [metadata, spec] = [template.child('metadata'), template.child('spec')]
   metadata.accept('name', 'namespace', 'creationTimestamp')
   checkProfileAnnotations(metadata)
-  // A bare pod goes on when it gets another label.
-  const hash = templateHash(kind === 'Pod' ? spec.value : template.value)
+  const hash = kind === 'Pod' ? hashOfBarePod(spec, around) : templateHash(template.value)
   const addedTo = (of: string) => ({
     ...labels,
     ...(kind === 'Deployment' && { 'pod-template-hash': of }),
@@ -110,6 +109,12 @@ function podOf(
     count: job.count ?? 1,
     needs: { hasSlotAddresses: false, hasOwnAddress: false, awaited: [], values: new Map() },
   }
+}
+
+/** It goes on when it gets another label. With `inPlace` it does so after any change that a Pod allows. */
+function hashOfBarePod(spec: Fields, { previous }: Surroundings): string {
+  const [task] = previous?.tasks ?? []
+  return (task?.docker?.inPlace && task.revision) || templateHash(spec.value)
 }
 
 function plain(labels: Labels): Labels {

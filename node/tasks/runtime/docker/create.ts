@@ -1,5 +1,6 @@
 /** Makes the container of a task, after pulling its image where that is needed. */
 
+import { hostname } from 'node:os'
 import { basename, dirname } from 'node:path'
 import type Docker from 'dockerode'
 import { pack } from 'tar-stream'
@@ -30,6 +31,7 @@ import { logMountsOf } from './log-mounts.ts'
 import { putNodeFiles } from './node-files.ts'
 import { requirePermission, requireUser, wishesOfFound } from './permission.ts'
 import { resolverFor } from './resolver.ts'
+import { resultMountsOf } from './result-file.ts'
 
 /** The name in the job, on a container that was made of a digest. The policy of the node goes by that name. */
 const tagLabel = 'starling.image'
@@ -137,8 +139,11 @@ export class ContainerCreator {
       if (![...taken, ...written].includes(file.target)) mounts.push(file)
     }
     const pinned = attached.signed ?? (await this.#pinned(task, signal))
-    const needsInfo = mounts.length > 0 || task.spec.docker!.tmpfs
+    const needsInfo = mounts.length > 0 || task.spec.docker!.tmpfs || task.spec.docker!.resultFile
     const engine = needsInfo ? await infoOf(this.#docker) : undefined
+    // An engine in a virtual machine, or outside the agent's container, may not see the data directory.
+    if (engine?.Name === hostname())
+      mounts.push(...(await resultMountsOf(this.#directory, task, mounts)))
     const slice = await sliceFor(this.#docker, engine)
     const given = { ...attached, engine, slice, resolver, volumes: mounts, image: loaded ?? pinned }
     const options = containerOptions(task, this.#settings, given)
@@ -267,7 +272,10 @@ export class ContainerCreator {
 
 /** Whether the container has run, and its task wants a new one for each start. */
 function isSpent({ State }: Docker.ContainerInspectInfo, { spec }: TaskStart): boolean {
-  return spec.docker!.fresh === true && State.Status !== 'created'
+  const { fresh, inPlace, resultFile } = spec.docker!
+  // Even one that has not run may have the old image.
+  if (inPlace) return true
+  return (fresh === true || resultFile !== undefined) && State.Status !== 'created'
 }
 
 /** Whether a container has the signed image, the secrets, the devices and the network that the task has now. */

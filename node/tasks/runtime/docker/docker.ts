@@ -70,6 +70,7 @@ import { Images } from './images/images.ts'
 import { type KnownContainer, KnownContainers } from './known-containers.ts'
 import { readTaskLogs } from './logs.ts'
 import { reachInto } from './reach.ts'
+import { removeResults } from './result-file.ts'
 import { converseInside } from './session.ts'
 import { Tidier } from './tidy.ts'
 import { writablePaths } from './writable-paths.ts'
@@ -140,7 +141,7 @@ class DockerRuntime implements Runtime {
       logFiles: Math.max(1, options.logFiles ?? 3),
     }
     this.#directory = resolve(options.directory ?? tmpdir())
-    this.#known = new KnownContainers(this.#docker, options.nodeId, options.onExit)
+    this.#known = new KnownContainers(this.#docker, options.nodeId, this.#directory, options.onExit)
     this.#images = new Images(this.#docker, options.directory && this.#directory)
     this.#networks = new GroupNetworks(this.#docker, this.#settings, this.#images, this.#known)
     const parts = { directory: this.#directory, images: this.#images, networks: this.#networks }
@@ -331,6 +332,7 @@ class DockerRuntime implements Runtime {
       containerId: known.id,
       ports: known.ports,
       exitCode: known.exit?.exitCode ?? null,
+      ...(known.exit?.result && { result: known.exit.result }),
     }
   }
 
@@ -344,6 +346,7 @@ class DockerRuntime implements Runtime {
     await this.engine.closeNetwork(allocation)
     for (const { Id } of listed.filter(isHolder)) await removeContainer(this.#docker, Id)
     this.#known.forgetAllocation(allocation)
+    await removeResults(this.#directory, allocation)
   }
 
   async leave(): Promise<void> {

@@ -17,6 +17,7 @@ import { ignoreStatus } from './engine/failure.ts'
 import { containerName, readLabels } from './engine/labels.ts'
 import { processOf } from './first-process.ts'
 import { ContainerLimits } from './limits.ts'
+import { readResult } from './result-file.ts'
 import { ContainerUsage } from './usage.ts'
 
 export interface KnownContainer {
@@ -48,13 +49,15 @@ export class KnownContainers {
   isEngineStopping = false
   readonly #docker: Docker
   readonly #node: string
+  readonly #directory: string
   readonly #onExit: ExitListener
   readonly #known = new Map<string, KnownContainer>()
   #isClosed = false
 
-  constructor(docker: Docker, node: string, onExit: ExitListener) {
+  constructor(docker: Docker, node: string, directory: string, onExit: ExitListener) {
     this.#docker = docker
     this.#node = node
+    this.#directory = directory
     this.#onExit = onExit
   }
 
@@ -69,7 +72,9 @@ export class KnownContainers {
     const found = await inspect(this.#docker, containerName(ref))
     const labels = readLabels(found?.Config.Labels)
     if (!found || labels?.node !== this.#node) return undefined
-    const exit = found.State.Running ? undefined : exitOf(found)
+    const exit = found.State.Running
+      ? undefined
+      : { ...exitOf(found), ...(await readResult(this.#directory, ref)) }
     return this.#add(ref, found, labels.ports, exit)
   }
 
@@ -174,6 +179,7 @@ export class KnownContainers {
     return this.#conclude(known, {
       ...exitOf(found, known.isStopping),
       ...(known.killedFor && { reason: known.killedFor }),
+      ...(await readResult(this.#directory, known.ref)),
     })
   }
 

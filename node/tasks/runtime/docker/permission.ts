@@ -2,6 +2,7 @@
  * Asks the node's policy about a container. Some of what it would reach is not in its job, and only the engine can
  * tell it: the user of its image, and what is behind the name of a volume.
  */
+
 import type Docker from 'dockerode'
 import { pushed } from '../../../../protocol/placement/fit/policy/images.ts'
 import { isInside } from '../../../../protocol/placement/fit/policy/paths.ts'
@@ -22,6 +23,7 @@ import { folderLabel } from './engine/labels.ts'
 import { provideVolume, requireSameDriver } from './engine/volumes.ts'
 import { isNameOfFile } from './images/name.ts'
 import { podLogsIn } from './log-mounts.ts'
+import { resultsIn } from './result-file.ts'
 
 /** Rejects if the container may not be made. */
 export async function requirePermission(
@@ -103,6 +105,7 @@ export function wishesOfFound(
   const isOurs = (path: string) =>
     isInside(`${dataDir}/volumes`, path) ||
     isInside(resolversIn(dataDir), path) ||
+    isInside(resultsIn(dataDir), path) ||
     path.startsWith('/dev/shm/starling-')
   const isOfLogs = (path: string) => isInside(podLogsIn(dataDir), path)
   const binds = Mounts.filter(

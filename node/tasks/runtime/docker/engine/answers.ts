@@ -69,6 +69,8 @@ const imagesSchema = many(having({ Id: unlimitedText, RepoTags: texts }))
 
 const registrySchema = having({ Official: flag, Secure: flag })
 const infoSchema = having({
+  /** The host name of its machine. */
+  Name: text,
   DockerRootDir: text,
   DriverStatus: maybe(many(many(unlimitedText))),
   Containerd: maybe(having({ Address: text })),
