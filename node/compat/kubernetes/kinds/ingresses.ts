@@ -23,7 +23,7 @@ export const ingresses: Resource = {
   ...stored,
   objectsAt: (state, stem) =>
     stored.objectsAt(state, stem).map((held) => withAddresses(state, held)),
-  source: 'documents',
+  source: 'nodes',
   shortNames: ['ing'],
   columns: [
     ['Class', ({ spec }) => spec?.ingressClassName ?? '<none>'],

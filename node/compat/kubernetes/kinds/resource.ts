@@ -79,10 +79,10 @@ export interface Resource extends Naming, KindName {
   /** The columns that follow the name. */
   readonly columns: readonly Column[]
   /**
-   * What the objects follow besides their own documents: nothing, the jobs of their stem, or the Service of that name
-   * and its jobs. If it is left out, a watch computes all objects after each change.
+   * What the objects follow besides their own documents: nothing, the nodes, the jobs of their stem, or the Service of
+   * that name and its jobs. If it is left out, a watch computes all objects after each change.
    */
-  readonly source?: 'documents' | 'jobs' | 'services'
+  readonly source?: 'documents' | 'nodes' | 'jobs' | 'services'
   /** Asks other agents for what a status needs, before a client reads the objects. It never rejects. */
   prepare?(store: Store, scope: Scope, name: string | undefined): Promise<void>
   /** Returns lists that together have the stems of all objects, and perhaps more. See store/stems.ts. */

@@ -12,7 +12,7 @@ import {
   without,
 } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
-import { type Instance, instancesOf } from '../store/instances.ts'
+import { allocationsOf, type Instance, instancesOf, isOver } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
 import type { Recent } from '../store/recent.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
@@ -74,10 +74,12 @@ export function heldWorkload(state: State, workload: Workload, status: Fields): 
   const findings = [kinds.proven, kinds.outcomes, kinds.runs, kinds.scale].map((kind) =>
     state.stampOf(kind.key(job.id)),
   )
-  const changed = instancesOf(state, workload).reduce(
-    (last, each) => Math.max(last, each.changed),
-    Math.max(...findings),
-  )
+  // The end of an allocation changes the status too, although it is no pod any more.
+  const ended = allocationsOf(state, job.id)
+    .filter((allocation) => isOver({ allocation }))
+    .map(({ member, body }) => state.stampOf(kinds.allocation.key(member, body.id)))
+  const present = instancesOf(state, workload).map((each) => each.changed)
+  const changed = [...findings, ...ended, ...present].reduce((a, b) => Math.max(a, b))
   const relabelled = workload.content?.relabelled
   return { workload, written, changed, relabelled, object: { ...object, status } }
 }

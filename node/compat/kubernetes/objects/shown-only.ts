@@ -5,6 +5,7 @@
  *   each of them. Here it is stored only while a deleted PersistentVolume waits.
  * - The claim templates of a StatefulSet cannot change. With defaults in them, agents of earlier releases would reject
  *   the manifest that has created them.
+ * - A Pod has the default account and two tolerations, which change nothing about its job.
  */
 import { isEqual } from '../../shared/json.ts'
 import { type Fields, type KubeObject, withMetadata, without } from './object.ts'
@@ -32,7 +33,45 @@ function claimTemplatesOf({ apiVersion, kind, spec }: KubeObject): Fields[] | un
   }))
 }
 
+const defaultTolerations = ['not-ready', 'unreachable'].map((name) => ({
+  key: `node.kubernetes.io/${name}`,
+  operator: 'Exists',
+  effect: 'NoExecute',
+  tolerationSeconds: 300,
+}))
+
+function isPod({ apiVersion, kind }: KubeObject): boolean {
+  return apiVersion === 'v1' && kind === 'Pod'
+}
+
+function addedTolerations({ tolerations = [] }: Fields): Fields[] {
+  return defaultTolerations.filter(({ key, effect }) =>
+    tolerations.every(
+      (own: Fields) => (own.key || key) !== key || (own.effect || effect) !== effect,
+    ),
+  )
+}
+
+function shownPodSpec(spec: Fields): Fields {
+  const account = spec.serviceAccountName || spec.serviceAccount || 'default'
+  const tolerations = [...(spec.tolerations ?? []), ...addedTolerations(spec)]
+  return { serviceAccountName: account, serviceAccount: account, ...spec, tolerations }
+}
+
+function storedPodSpec(spec: Fields, live: Fields): Fields {
+  const [shown, added] = [shownPodSpec(live), addedTolerations(live)]
+  const tolerations = ((spec.tolerations ?? []) as Fields[]).filter(
+    (own) => !added.some((each) => isEqual(each, own)),
+  )
+  const unset = ['serviceAccountName', 'serviceAccount'].filter(
+    (field) => live[field] === undefined && spec[field] === shown[field],
+  )
+  const isListed = tolerations.length > 0 || live.tolerations !== undefined
+  return { ...without(spec, 'tolerations', ...unset), ...(isListed && { tolerations }) }
+}
+
 export function asShown(object: KubeObject): KubeObject {
+  if (isPod(object)) return { ...object, spec: shownPodSpec(object.spec) }
   const volumeClaimTemplates = claimTemplatesOf(object)
   if (volumeClaimTemplates) return { ...object, spec: { ...object.spec, volumeClaimTemplates } }
   const finalizer = finalizerOf(object)
@@ -43,6 +82,7 @@ export function asShown(object: KubeObject): KubeObject {
 
 /** Takes those additions out of what a client sends back. `live` is what the object replaces. */
 export function asStored(object: KubeObject, live: KubeObject | undefined): KubeObject {
+  if (live && isPod(object)) return { ...object, spec: storedPodSpec(object.spec ?? {}, live.spec) }
   const templates = claimTemplatesOf(object)
   if (templates && live && isEqual(templates, claimTemplatesOf(live))) {
     const { volumeClaimTemplates } = live.spec

@@ -214,11 +214,11 @@ function checkChange(object: KubeObject, live: KubeObject): Remark[] {
   )
   if (object.kind !== 'Pod') return fields
   const onlyImages =
-    'Forbidden: pod updates may not change fields other than `spec.containers[*].image`'
+    'Forbidden: pod updates may not change fields other than `spec.containers[*].image` and `spec.tolerations`'
   return unless(isEqual(fixedPartOf(object.spec), fixedPartOf(live.spec)), 'spec', onlyImages)
 }
 
 function fixedPartOf({ containers, initContainers = [], ...rest }: Fields): Fields {
   const all = [...initContainers, ...containers].map((each) => without(each, 'image'))
-  return { ...without(rest, 'nodeName'), all }
+  return { ...without(rest, 'nodeName', 'tolerations'), all }
 }

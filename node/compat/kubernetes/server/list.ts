@@ -16,7 +16,7 @@ export async function list(call: Call, listings: Listings): Promise<Fields> {
   // All pages have the version of the first, so that a watch from there misses nothing.
   const { version, after } = readToken(call) ?? { version: listings.newVersion(state), after: '' }
   const limit = numberOf(call, 'limit') || Infinity
-  const known = listings.recall(call, version)
+  const known = listings.recall(call, version)?.objects
   const { objects, isComplete } = known
     ? { objects: known, isComplete: true }
     : await scan(call, selectionOf(call), { after, limit }, reading)

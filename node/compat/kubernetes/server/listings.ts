@@ -19,6 +19,8 @@ const overhead = 10
 
 interface Listing {
   readonly objects: Objects
+  /** The position in the store's recent writes when the objects had been read. */
+  readonly writes: number
   readonly size: number
   /** Set while the client has not had the last page. */
   readonly unfinished?: { readonly objects: Map<string, Found>; readonly endsAt: string }
@@ -48,7 +50,7 @@ export class Listings {
   }
 
   remember(call: Call, version: Stamp, objects: Objects): void {
-    this.#keep(keyOf(call, version), { objects })
+    this.#keep(keyOf(call, version), { objects, writes: call.store.writes.count })
   }
 
   /** A list is remembered if all of its pages come from this agent, in their order. */
@@ -62,13 +64,17 @@ export class Listings {
     if (before?.endsAt !== after) return this.#forget(key)
     const { objects } = before
     for (const [name, held] of page) objects.set(name, held)
-    this.#keep(key, { objects, ...(endsAt !== undefined && { unfinished: { objects, endsAt } }) })
+    this.#keep(key, {
+      objects,
+      writes: call.store.writes.count,
+      ...(endsAt !== undefined && { unfinished: { objects, endsAt } }),
+    })
   }
 
   /** Returns only a whole list. */
-  recall(call: Call, version: Stamp): Objects | undefined {
+  recall(call: Call, version: Stamp): Pick<Listing, 'objects' | 'writes'> | undefined {
     const listing = this.#kept.get(keyOf(call, version))
-    return listing?.unfinished ? undefined : listing?.objects
+    return listing?.unfinished ? undefined : listing
   }
 
   #forgetOld(): Result {

@@ -10,7 +10,7 @@ import { parseKey, possibleStems, type Stems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import type { Call } from './call.ts'
 import type { Listings } from './listings.ts'
-import { type Found, foundAt, type Objects, type Selection } from './read.ts'
+import { type Found, foundAt, type Objects, type Selection, versionedAt } from './read.ts'
 import type { Seen } from './resume.ts'
 import { everything, scanAll } from './scan.ts'
 import { stemsTouched, type Touched } from './touched.ts'
@@ -67,6 +67,7 @@ export class Look {
   readonly now: Millis
   readonly stamp: Stamp
   readonly version: Stamp
+  readonly writes: number
   readonly #scans = new Map<string, Promise<Objects>>()
   readonly #due = new Map<string, Promise<Stems>>()
   readonly #atStems = new Map<string, Objects>()
@@ -77,6 +78,7 @@ export class Look {
     this.reading = store.reading()
     this.now = state.now
     this.stamp = state.stamp
+    this.writes = store.writes.count
     this.version = listings.newVersion(state)
   }
 
@@ -163,7 +165,7 @@ export class Look {
 
   #atStem(state: State, resource: Resource, stem: string): Objects {
     return once(this.#atStems, [resource, stem], () => {
-      const all = resource.objectsAt(state, parseKey(stem)).toReversed()
+      const all = versionedAt(state, resource, parseKey(stem)).toReversed()
       return new Map(all.map((held) => [keyOf(namedBy(held.object)), foundAt(stem, held)]))
     })
   }

@@ -1,15 +1,16 @@
 /** Finds objects, and gives them their `resourceVersion`: the stamp of the newest record that they are made of. */
 
-import type { Stamp } from '../../../../protocol/base/id.ts'
+import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import { callerOf } from '../../../api/auth/caller.ts'
 import { whenConverted } from '../custom/conversion.ts'
-import type { Held } from '../kinds/resource.ts'
+import type { Held, Resource } from '../kinds/resource.ts'
 import { builtInKind } from '../objects/groups.ts'
-import { type KubeObject, type Named, namedBy, withMetadata } from '../objects/object.ts'
+import { type KubeObject, keyOf, type Named, namedBy, withMetadata } from '../objects/object.ts'
 import { notFound } from '../objects/refusals.ts'
 import { parseFieldSelector, parseLabelSelector } from '../objects/selectors.ts'
 import { asShown } from '../objects/shown-only.ts'
 import { seesNamespace } from '../rbac/decide.ts'
+import { shownVersionsOf } from '../store/shown-versions.ts'
 import type { State } from '../store/state.ts'
 import { possibleStems } from '../store/stems.ts'
 import type { Call } from './call.ts'
@@ -35,9 +36,20 @@ export function find(
 ): Held | undefined {
   for (const stem of possibleStems({ namespace, name })) {
     const held = resource.objectsAt(state, stem).find(({ object }) => object.metadata.name === name)
-    if (held !== undefined) return held
+    if (held !== undefined) return versioned(state, resource, held)
   }
   return undefined
+}
+
+export function versionedAt(state: State, resource: Resource, stem: Named): Held[] {
+  return resource.objectsAt(state, stem).map((held) => versioned(state, resource, held))
+}
+
+function versioned({ backend, now }: State, { source }: Resource, held: Held): Held {
+  if (source === 'documents') return held
+  const latest = stampAt(now + backend.config.maxClockDriftMs)
+  const changed = shownVersionsOf(backend.view()).of(held.object, versionOf(held), latest)
+  return { ...held, changed }
 }
 
 /**
@@ -45,7 +57,14 @@ export function find(
  * for allocations. The request has loaded those of an existing object, and a new object needs no status yet.
  */
 export function findWritten(call: Call): Promise<Held | undefined> {
-  return whenConverted(call, () => find(call.store.state().partial, call))
+  const { store, resource, namespace = '', name = '' } = call
+  const key = keyOf({ namespace, name })
+  return whenConverted(call, () => {
+    const state = store.state().partial
+    const held = find(state, call)
+    store.writes.add({ resource, key, held: held && foundAt(key, held), stamp: state.stamp })
+    return held
+  })
 }
 
 /** Throws 404 if it is not there. */
@@ -95,6 +114,6 @@ export function selectionOf({ resource, namespace, name, query, request }: Call)
     isVisible,
     audience: caller.folders?.join(),
     mayHave,
-    has: ({ object }) => mayHave(namedBy(object)) && byLabels(object) && byFields(object),
+    has: ({ object }) => mayHave(namedBy(object)) && byLabels(object) && byFields(asShown(object)),
   }
 }

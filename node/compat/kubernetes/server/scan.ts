@@ -7,7 +7,7 @@ import { keyOf, type Named, namedBy } from '../objects/object.ts'
 import type { State } from '../store/state.ts'
 import { mergedStems, parseKey, possibleStems, stemOfJob } from '../store/stems.ts'
 import type { Call } from './call.ts'
-import { type Found, find, foundAt, type Objects, type Selection } from './read.ts'
+import { type Found, find, foundAt, type Objects, type Selection, versionedAt } from './read.ts'
 
 type Scanned = Pick<Call, 'store' | 'resource' | 'namespace'>
 
@@ -77,7 +77,7 @@ export async function scan(
   let hasSubscribed = false
   const objectsAt = (state: State, stem: Named): readonly Held[] => {
     try {
-      return resource.objectsAt(state, stem)
+      return versionedAt(state, resource, stem)
     } catch (error) {
       if (error instanceof NotLoaded && !hasSubscribed) subscribeAhead(call, selection)
       hasSubscribed = true

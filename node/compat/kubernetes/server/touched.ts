@@ -93,7 +93,7 @@ export async function stemsTouched(
     ...documents.filter((each) => stored.includes(each.plural)),
     ...ofStatus.flatMap(possibleStems),
   ]
-  if (source === 'documents') return own
+  if (source === 'documents' || source === 'nodes') return own
   if (source === 'services')
     return [
       ...own,

@@ -9,20 +9,19 @@ import type { Stamp } from '../../../../protocol/base/id.ts'
 import { Controller, type Result } from '../../../base/controller/controller.ts'
 import { restMs } from '../../../base/rest.ts'
 import { changeMarkOf, isNotReady } from '../../../cluster/checked-view.ts'
-import { isEqual } from '../../shared/json.ts'
 import { Unconverted } from '../custom/conversion.ts'
-import type { Held } from '../kinds/resource.ts'
 import type { OnError } from '../mount.ts'
 import type { Fields } from '../objects/object.ts'
 import { expired, withCode } from '../objects/refusals.ts'
 import { StatusError } from '../schema/status-error.ts'
 import { authorize } from './authorize.ts'
 import { type Call, isSet, numberOf } from './call.ts'
+import { differences, differencesThrough } from './differences.ts'
 import { isServed } from './kinds.ts'
 import type { Listings } from './listings.ts'
-import { type Compared, Known, Look, type News } from './look.ts'
+import { Known, Look, type News } from './look.ts'
 import { presentOne } from './present.ts'
-import { type Objects, type Selection, selectionOf, shown, versionOf } from './read.ts'
+import { type Selection, selectionOf } from './read.ts'
 import { eventsSince, type Seen, type WatchEvent } from './resume.ts'
 import { TouchedFeed } from './touched.ts'
 
@@ -119,10 +118,15 @@ export class Watches {
   ): Promise<void> {
     const { call, selection } = watcher
     const wantsAll = isSet(call, 'sendInitialEvents')
-    const listed: Objects | undefined =
-      version && !wantsAll ? this.#listings.recall(call, version) : new Map()
+    const nothing = { objects: new Map(), writes: look.writes }
+    const listed = version && !wantsAll ? this.#listings.recall(call, version) : nothing
     const events = listed
-      ? await differences({ before: listed, after: seen.present }, look)
+      ? await differencesThrough(
+          call.store.writes.between(listed.writes, look.writes, call.resource),
+          { before: listed.objects, after: seen.present },
+          selection,
+          look,
+        )
       : await eventsSince(call, selection, look.reading, version!, seen)
     await send(watcher, look, events)
     const known = new Known()
@@ -243,29 +247,4 @@ function send(
 /** The watch may have ended during a pause. */
 function write(response: ServerResponse, type: string, object: Fields): void {
   if (!response.writableEnded) response.write(`${JSON.stringify({ type, object })}\n`)
-}
-
-/** An object whose uid has changed is another one. Informers skip an event whose version they have seen. */
-async function differences(
-  { before, after }: Compared,
-  { stamp, reading }: Look,
-): Promise<WatchEvent[]> {
-  const isSame = (a: Held, b: Held | undefined) => a.object.metadata.uid === b?.object.metadata.uid
-  const deleted = await reading.flatMap(before, ([key, held]): WatchEvent[] =>
-    isSame(held, after.get(key)) ? [] : [{ type: 'DELETED', object: shown(held, stamp) }],
-  )
-  const changed = await reading.flatMap(after, ([key, held]): WatchEvent[] => {
-    const earlier = before.get(key)
-    if (!isSame(held, earlier)) return [{ type: 'ADDED', object: shown(held) }]
-    if (isEqual(earlier!.object, held.object)) return []
-    return [
-      {
-        type: 'MODIFIED',
-        object: versionOf(held) > versionOf(earlier!) ? shown(held) : shown(held, stamp),
-      },
-    ]
-  })
-  // A pod is told to end before its successor is told to begin, as in Kubernetes.
-  const isAdded = ({ type }: WatchEvent) => Number(type === 'ADDED')
-  return [...deleted, ...changed.sort((a, b) => isAdded(a) - isAdded(b))]
 }

@@ -11,12 +11,14 @@ import { Reading } from '../../shared/reading.ts'
 import { documentsOf } from './documents.ts'
 import { withIntent } from './intents.ts'
 import { phasesOf } from './parts.ts'
+import { RecentWrites } from './recent-writes.ts'
 import { byOwnService, byPodTerm } from './relations.ts'
 import { type Served, State } from './state.ts'
 import { byStem } from './stems.ts'
 import type { Plan } from './submit.ts'
 
 export class Store {
+  readonly writes = new RecentWrites()
   readonly #backend: Backend
   readonly #served: Served
   /** The namespaces that have a change under way. */

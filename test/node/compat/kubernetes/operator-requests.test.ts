@@ -148,4 +148,44 @@ inWorld('the status of a quota repeats all its names', async (_, must) => {
   assert.equal(status, { hard, used: { pods: '0' } })
 })
 
+inWorld('a watch gets every write since its list', async (world, must) => {
+  const maps = `${shop}/configmaps`
+  await must('POST', maps, named('a'))
+  const { resourceVersion } = (await must('GET', maps)).metadata
+  await must('POST', '/api/v1/namespaces/default/configmaps', named('other'))
+  await must('POST', maps, named('b'))
+  await must('PUT', `${maps}/b`, { ...named('b'), data: { x: '1' } })
+  for (const name of 'ab') await must('DELETE', `${maps}/${name}`)
+  assert.equal(await world.watch(`${maps}?resourceVersion=${resourceVersion}`, 4), [
+    'ADDED b',
+    'MODIFIED b',
+    'DELETED a',
+    'DELETED b',
+  ])
+})
+
+inWorld(
+  'a pod shows the default account and tolerations, and can get more',
+  async (world, must) => {
+    world.cluster.changeNode('n1', { hasNeighbours: true })
+    await must('POST', `${shop}/pods`, pod('a'))
+    world.cluster.settle()
+    const ids = () =>
+      world.cluster
+        .view()
+        .allocations()
+        .map(({ body }) => `${body.id} ${body.state}`)
+    const before = ids()
+    const [shown] = (
+      await must('GET', `${shop}/pods?fieldSelector=spec.serviceAccountName=default`)
+    ).items
+    const same = await must('PUT', `${shop}/pods/a`, shown)
+    assert.is(same.metadata.resourceVersion, shown.metadata.resourceVersion)
+    shown.spec.tolerations.push({ key: 'gpu', operator: 'Exists' })
+    assert.is((await must('PUT', `${shop}/pods/a`, shown)).spec.tolerations.length, 3)
+    pass(world, 60_000)
+    assert.equal(ids(), before)
+  },
+)
+
 test.run()

@@ -132,4 +132,25 @@ test('the replacement of a deleted pod goes on when the node returns', () =>
     assert.equal(routedAt(world, 'n1', 'all'), ['n1', 'n1'])
   }))
 
+test('a version rises with every change, also with those that no record tells', () =>
+  withLostPrimary('Deployment', async (world, first) => {
+    const seen = new Map([[first.metadata.uid, first]])
+    const look = async () => {
+      const deployments = await world.ask('GET', '/apis/apps/v1/namespaces/shop/deployments')
+      for (const object of [...(await podsOf(world)), ...deployments.json.items]) {
+        const { uid, name, resourceVersion } = object.metadata
+        const before = seen.get(uid) ?? object
+        if (!(Number(resourceVersion) > Number(before.metadata.resourceVersion)))
+          assert.equal(object, before, name)
+        seen.set(uid, object)
+      }
+    }
+    await look()
+    await heal(world)
+    for (const ms of [0, 1000, 60_000, 2 * 3_600_000]) {
+      world.cluster.agents.advance(ms)
+      await look()
+    }
+  }))
+
 test.run()
