@@ -38,6 +38,8 @@ import { tryPackage } from './trials/packages.ts'
 import { tryPeers } from './trials/peers/trial.ts'
 import { tryPods } from './trials/pods/trial.ts'
 import { tryProduction } from './trials/production/trial.ts'
+import { tryCertManager } from './trials/public-operators/cert-manager.ts'
+import { tryCloudNativePg } from './trials/public-operators/cloudnative-pg.ts'
 import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
 import { tryResources } from './trials/resources/trial.ts'
@@ -98,6 +100,8 @@ const trials = {
   leaders: tryLeaders,
   operator: () => tryOperator(Number(process.env.SEED ?? 1)),
   operators: tryOperators,
+  'cert-manager': () => tryCertManager(process.env.CERT_MANAGER),
+  'cloudnative-pg': tryCloudNativePg,
   services: tryServices,
 }
 
@@ -181,11 +185,15 @@ kubectl: a real kubectl works with five agents and a Docker engine, and goes on 
 rbac: kubectl and helm try roles, bindings and service accounts, also from within a pod. It needs root, docker, a
   kubectl of 1.28 or later that is linked statically ($KUBECTL), and helm ($HELM).
 operator: two pods of an operator on controller-runtime go through 20 faults from $SEED (1), on three machines with the
-  mesh on. After each it must converge, and its informer caches must equal a new list at every agent. It needs root,
+  mesh on. After each it must converge, and its informer caches must equal a new list. It needs root,
   docker, nft, WireGuard, curl, openssl and Go. $ONLY selects faults by a pattern, as in "pause|partition".
 operators: the operator of dask-kubernetes and a kopf operator with webhooks run as pods on three machines. Their agent
   is killed, and then their node is lost. It needs root, docker, openssl, micromamba and Debian's python3 with pip, and
   keeps the programs in .starling/clients/.
+cert-manager: it is built from the checkout in $CERT_MANAGER, and gets a certificate from Pebble, which three ingresses
+  must serve. It needs what operator needs, pebble, and the programs of scripts/testbed/install-kubernetes.sh.
+cloudnative-pg: it is built from its Go module and runs three instances. The primary's machine dies, and no committed row
+  may be lost. It needs the same, with Debian's postgresql in place of pebble.
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.

@@ -133,15 +133,40 @@ export function untilConverged(bed: ServicesBed, sites: Sites): Promise<Replica[
   return untilSucceeds(check, 'the operator converges', patienceMs)
 }
 
-/** Waits until both caches equal a new list at every agent. Call it after `untilConverged`. */
-export function untilVersionsEqual(bed: ServicesBed): Promise<void> {
-  const check = async (): Promise<void> => {
+/** One line for each value. Go's types add and drop empty values, and its cache has no `kind`. */
+function contentOf(path: string, value: unknown): string[] {
+  if (!value || /^[^.]+\.(kind|apiVersion|metadata\.resourceVersion)$/.test(path)) return []
+  if (typeof value !== 'object') return [`${path} ${value}`]
+  return Object.entries(value).flatMap(([key, inner]) => contentOf(`${path}.${key}`, inner))
+}
+
+/**
+ * Waits until both caches have the content of a new list at every agent, and the versions of a new list at one. Each
+ * informer watches one agent, which counts changes without a record by itself. Resolves with whether all versions agree.
+ */
+export function untilCachesEqual(bed: ServicesBed): Promise<boolean> {
+  const check = async (): Promise<boolean> => {
     const replicas = await readReplicas(bed)
-    const compare = async (agent: LocalAgent): Promise<string[]> =>
-      cacheDifferences(await listAll(agent), replicas, ['name', 'uid', 'resourceVersion'])
-    assertNone((await Promise.all(bed.cluster.agents.map(compare))).flat())
+    const listed = await Promise.all(bed.cluster.agents.map(listAll))
+    let allAgree = true
+    for (const { pod, lists: cached } of replicas)
+      for (const kind of kinds) {
+        const compare = (linesOf: (object: Shown) => string[]): string[][] =>
+          listed.map((lists) =>
+            differences(
+              `the ${kind} cache on ${pod.spec.nodeName}`,
+              cached[kind].items.flatMap(linesOf),
+              lists[kind].items.flatMap(linesOf),
+            ),
+          )
+        assertNone(compare((object) => contentOf(object.metadata.name, object)).flat())
+        const versions = compare(({ metadata }) => [`${metadata.name} ${metadata.resourceVersion}`])
+        if (versions.every((problems) => problems.length > 0)) assertNone(versions.flat())
+        allAgree &&= versions.flat().length === 0
+      }
+    return allAgree
   }
-  return untilSucceeds(check, 'the caches have the versions of a new list', lastEventsMs)
+  return untilSucceeds(check, 'the caches equal a new list', lastEventsMs)
 }
 
 /** Waits until a leader has written the ConfigMaps of all sites, which it must do with one node down. */

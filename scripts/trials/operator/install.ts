@@ -1,8 +1,10 @@
 /** Builds the operator, and installs it with its definition, permissions and webhooks. */
+
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { image } from '../../testbed/docker-engine.ts'
+import { buildProgram } from '../public-operators/programs.ts'
 import { programsMount, programsVolume, type ServicesBed } from '../services/bed.ts'
 
 const program = join(programsMount.mountPath, 'site-operator')
@@ -10,13 +12,8 @@ const metadata = { name: 'operator' }
 const labels = { app: 'operator' }
 const sites = { apiGroups: ['example.com'], resources: ['sites'] }
 
-/** Optimization is off, because the build is faster then. */
 export function buildOperator(): void {
-  execFileSync('go', ['build', '-buildvcs=false', '-gcflags=all=-N -l', '-o', program, '.'], {
-    cwd: join(import.meta.dirname, 'program'),
-    env: { ...process.env, CGO_ENABLED: '0' },
-    stdio: ['ignore', 2, 2],
-  })
+  buildProgram('site-operator', join(import.meta.dirname, 'program'))
 }
 
 function definition(): object {

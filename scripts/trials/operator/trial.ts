@@ -5,7 +5,7 @@ import { run as starling } from '../../testbed/client/command-line.ts'
 import { whyNoEngine } from '../../testbed/docker-engine.ts'
 import { whyNoNetBed } from '../../testbed/netbed.ts'
 import { logs, ServicesBed, say } from '../services/bed.ts'
-import { untilConverged, untilVersionsEqual } from './checks.ts'
+import { untilCachesEqual, untilConverged } from './checks.ts'
 import { faults } from './faults.ts'
 import { buildOperator, installOperator } from './install.ts'
 import { Sites } from './sites.ts'
@@ -39,11 +39,15 @@ async function injectFaults(bed: ServicesBed, names: string[], random: Random): 
     // A new process lists again, so only a cache from before the fault tests the watches.
     const kept = replicas.filter(({ startedAt }) => before.includes(startedAt)).length
     say(`  converged after ${seconds} s, with ${kept} of 2 caches from before the fault`)
-    // A wrong version fails the trial, but the remaining faults can still run.
-    await untilVersionsEqual(bed).catch(({ message }: Error) => {
-      unequal.push(i + 1)
-      say(`  FAILED: ${message}`)
-    })
+    // A wrong cache fails the trial, but the remaining faults can still run.
+    await untilCachesEqual(bed).then(
+      (allAgree) =>
+        say(`  the caches are right, and the agents' versions ${allAgree ? 'agree' : 'differ'}`),
+      ({ message }: Error) => {
+        unequal.push(i + 1)
+        say(`  FAILED: ${message}`)
+      },
+    )
   }
   assert.ok(
     unequal.length === 0,

@@ -49,11 +49,11 @@ export async function expect(what: string, ask: () => Promise<unknown>, wanted: 
 export class ServicesBed extends TestBed {
   #authorization = {}
 
-  constructor() {
+  constructor(flags: readonly string[] = []) {
     super({
       agents: machines.length,
       runtime: 'docker',
-      flags: ['--names', 'auto', '--host-paths', `${programs}:ro`],
+      flags: ['--names', 'auto', '--host-paths', `${programs}:ro`, ...flags],
       engineOf: () => ({ hasFirewall: true }),
     })
   }
