@@ -121,6 +121,8 @@ export interface AllocationBody {
   readonly preemptedFor?: { readonly job: JobId; readonly slot: number }
   /** A rebalance has begun it to take the slot over from that allocation. Left out otherwise. */
   readonly succeeds?: Succession
+  /** Its slot has been on another node. Only jobs with `docker.inPlace` record that. */
+  readonly hasMoved?: boolean
   readonly resources: Resources
   /** The part of `resources` that it keeps for other jobs. Left out if its job has none. */
   readonly reservation?: Reservation
@@ -329,6 +331,7 @@ const allocationFields: Schema<AllocationBody> = object(
     voters: optional(leaseVotersSchema),
     preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
     succeeds: optional(successionSchema),
+    hasMoved: optional(boolean()),
     resources: takenSchema,
     reservation: optional(reservationSchema),
     reserved: optional(reservedSchema),

@@ -80,6 +80,7 @@ export interface NewSlot extends WantedSlot {
   readonly failures: number
   readonly tries?: number | undefined
   readonly succeeds?: Succession | undefined
+  readonly hasMoved?: boolean | undefined
   readonly ended: readonly string[]
 }
 
@@ -263,6 +264,7 @@ export function newAllocation(
     healthy: false,
     ...(isStrict(spec) && { isStrict: true }),
     ...(wanted.succeeds && { succeeds: wanted.succeeds }),
+    ...(wanted.hasMoved && { hasMoved: true }),
     resources: withChosenGpu(slotResources(spec), free),
     ports,
     ...(volumes && { volumes: volumes.ids }),

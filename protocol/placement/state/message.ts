@@ -53,6 +53,7 @@ const slotFields = {
   replaces: nullable(allocationId),
   /** This is set if a rebalance wants the slot on this member. */
   succeeds: optional(successionSchema),
+  hasMoved: optional(boolean()),
   /** The volume that the slot has lost, and whose place a new one is to take. The member has to know what was in it. */
   follows: optional(text({ min: 1, max: volumeIdLength })),
   /** Earlier allocations of the slot that have ended or are lost. The member may not have heard of that yet. */

@@ -155,6 +155,7 @@ export class SlotRequests {
       ...(tries !== undefined && { tries }),
       replaces: old?.body.id ?? null,
       ...(succeeds && { succeeds }),
+      ...(this.#hasMoved(slot, member, placing) && { hasMoved: true }),
       ...(follows && { follows: follows.id }),
       ended: this.#endedOf(slot, placing),
       records: [...this.#init.hooks.records(job.id)],
@@ -162,6 +163,13 @@ export class SlotRequests {
     if (victims === undefined) return request
     const ids = victims.map(({ placed }) => placed.body.id)
     return { ...request, type: 'preempt-request', victims: ids, rankMax: highestRank(victims) }
+  }
+
+  #hasMoved(slot: number, to: MemberId, { job }: Evaluation): boolean {
+    if (!job.spec.tasks.some(({ docker }) => docker?.inPlace)) return false
+    return ofSlot(this.#init.inventory.allocationsOf(job.id), slot).some(
+      ({ member, body }) => body.createdStamp > job.born && (member !== to || body.hasMoved),
+    )
   }
 
   #endedOf(slot: number, { job, statusOf }: Evaluation): AllocationId[] {

@@ -114,8 +114,11 @@ function endsByItself({ tasks }: { tasks: readonly Fields[] }): boolean {
 }
 
 function podOf(state: State, instance: Instance): KubeObject {
-  const { allocation, owner, changed } = instance
-  const base = owner?.object.kind === 'Pod' ? owner.object : fromTemplate(state, instance)
+  const { allocation, owner, changed, uid } = instance
+  const base =
+    owner?.object.kind === 'Pod'
+      ? withMetadata(owner.object, { uid })
+      : fromTemplate(state, instance)
   const spec = {
     ...base.spec,
     ...(allocation && { nodeName: nodeNameOf(state, allocation.member) }),
@@ -160,7 +163,9 @@ function write(state: State, object: KubeObject, held: HeldPod | undefined): Pla
   if (owner?.object.kind === 'Pod') {
     // The node is a part of the wish only if the client has named it at first.
     const spec = owner.object.spec.nodeName ? object.spec : without(object.spec, 'nodeName')
-    const plan = planWorkload(state, { ...object, spec }, owner)
+    // A moved pod may return to its first node and uid. But the dependents of a deleted one know it by its present uid.
+    const { uid } = (object.metadata.deletionTimestamp ? object : owner.object).metadata
+    const plan = planWorkload(state, withMetadata({ ...object, spec }, { uid }), owner)
     if (owner.job.spec.tasks[0]!.docker?.inPlace || isEqual(spec, owner.object.spec)) return plan
     const warning = 'a change of spec restarts all containers of the pod, possibly on another node'
     return { ...plan, warnings: [...(plan.warnings ?? []), warning] }

@@ -189,11 +189,11 @@ export function instanceOf(
   owner: Workload | undefined,
   allocation: AllocationView,
 ): Instance | undefined {
-  const { id, slot, createdStamp: created } = allocation.body
+  const { id, slot, hasMoved, createdStamp: created } = allocation.body
   const job = versionOf(state, owner, allocation)
   if (job === undefined) return undefined
   const stamp = state.stampOf(kinds.allocation.key(allocation.member, id))
-  const found = withNote(state, owner, job, { id, slot })
+  const found = withNote(state, owner, job, { id, slot }, hasMoved ? allocation.member : undefined)
   return { ...found, allocation, created, changed: Math.max(stamp, found.written) }
 }
 
@@ -209,15 +209,26 @@ function versionOf(state: State, owner: Workload | undefined, { isCurrent, body 
 
 type Place = Pick<AllocationView['body'], 'id' | 'slot'>
 
-function withNote(state: State, owner: Workload | undefined, job: JobSpec, place: Place) {
+function withNote(
+  state: State,
+  owner: Workload | undefined,
+  job: JobSpec,
+  place: Place,
+  movedTo?: MemberId,
+) {
   const named = nameOf(job, place)
   const origin = originOf(job)
-  const uid = origin?.kind === 'Pod' ? origin.uid : uidOf(place.id)
+  const uid = origin?.kind === 'Pod' ? uidOn(movedTo, origin.uid) : uidOf(place.id)
   if (owner?.object.kind === 'Pod')
     return { ...named, owner, job, slot: place.slot, uid, note: undefined, written: owner.written }
   const stored = state.documents.get(documentOf('pods', named))
   const note = stored?.content().object.metadata.uid === uid ? stored.content() : undefined
   return { ...named, owner, job, slot: place.slot, uid, note, written: note ? stored!.stamp : 0 }
+}
+
+/** A uid never changes its node, so a bare Pod that has moved is another Pod. Applying this twice changes nothing. */
+function uidOn(member: MemberId | undefined, uid: string): string {
+  return member === undefined ? uid : uid.slice(0, -12) + uidOf(member).slice(-12)
 }
 
 export function nameOf(job: JobSpec, place: Place): Named {

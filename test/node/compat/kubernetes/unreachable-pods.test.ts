@@ -153,4 +153,31 @@ test('a version rises with every change, also with those that no record tells', 
     }
   }))
 
+test('the uid of a bare Pod stays on its node, and its replacement has another', () =>
+  World.run(async (world) => {
+    const { cluster } = world
+    const able = { runtimes: ['process', 'docker'], hasNeighbours: true }
+    for (const name of ['n2', 'n3']) cluster.start(name)
+    for (const name of ['n2', 'n3']) cluster.changeNode(name, able)
+    cluster.changeNode('n1', { ...able, runtimes: ['process'] })
+    const spec = { containers: [{ name: 'main', image: 'app' }] }
+    const created = await world.ask('POST', `${shop}/pods`, { metadata: { name: 'a' }, spec })
+    const placeAfter = async (ms) => {
+      cluster.agents.advance(ms)
+      const [pod] = await podsOf(world)
+      return { uid: pod.metadata.uid, node: pod.spec.nodeName }
+    }
+    const first = await placeAfter(20_000)
+    assert.is(first.uid, created.json.metadata.uid)
+    const other = first.node === 'n2' ? 'n3' : 'n2'
+    cluster.agents.network.partition([memberNamed(first.node)], ['n1', other].map(memberNamed))
+    const moved = await placeAfter(30_000)
+    assert.is(moved.node, other)
+    assert.is.not(moved.uid, first.uid)
+    assert.is(await relabel(world, 'a', { role: 'primary' }), 200)
+    assert.equal(await placeAfter(1000), moved)
+    await heal(world)
+    assert.equal(await placeAfter(60_000), first)
+  }))
+
 test.run()
