@@ -1,14 +1,17 @@
 /** What the checkers see of a cluster. The simulator is such a one, and `scripts/soak` makes one of real agents. */
+
 import type { JobId, MemberId } from '../../protocol/base/id.ts'
+import type { JobSpec } from '../../protocol/records/job/job.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { RunningTask, TaskRuntime } from '../machine/runtime.ts'
 
-export type CheckedTask = Pick<RunningTask, 'job' | 'slot' | 'allocation' | 'isGuarded'>
+export type CheckedTask = Pick<RunningTask, 'job' | 'slot' | 'allocation' | 'isGuarded' | 'image'>
 
 export interface CheckedJob {
   readonly id: JobId
   readonly count: number
   readonly spec: { readonly type: string }
+  readonly activeSpec?: Pick<JobSpec, 'tasks'>
   readonly handoff?: { readonly text: string }
 }
 

@@ -117,6 +117,10 @@ function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine, may
     running.delete(job.id)
     if (job.spec.type === 'system') yield* systemDivergences(cluster, job)
     if (job.spec.type !== 'service') continue
+    const images = job.activeSpec?.tasks.map(({ docker }) => docker?.image)
+    for (const { allocation, image } of tasks)
+      if (image !== undefined && !images?.includes(image))
+        yield `S4: ${allocation} still runs the image ${image}`
     const isTooMany = tasks.length > slots.size || tasks.some(({ slot }) => slot >= job.count)
     const wanted = Array.from({ length: job.count }, (_, slot) => slot)
     if (isTooMany || wanted.some((slot) => !slots.has(slot) && !mayWait(job.id, slot)))

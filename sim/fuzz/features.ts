@@ -167,6 +167,15 @@ export function neighbours(dice: Dice): object[] {
   ]
 }
 
+/** Most edits change only the image. The others also change the ports, and so start a rollout. */
+export function inPlaceImages(dice: Dice): object[] {
+  const job = { group: 'in-place', inPlace: true, count: '1..2', cpu: 50, memory: 64, ports: '90%' }
+  return [
+    { load: 'jobs', at: '1s', jobs: 2, ...job },
+    { load: 'arrivals', at: '5s', mean: seconds(dice, 5, 12), acts: edits, ...job },
+  ]
+}
+
 /** The limit leaves room for one job on all nodes, and for a part of the next. */
 export function limitedSystemJobs(dice: Dice): Part {
   const job = { folder: 'daemons', count: 1, cpu: '20..80', fields: { type: 'system' } }

@@ -15,6 +15,7 @@ import {
   features,
   handoffs,
   heldUpdates,
+  inPlaceImages,
   limitedSystemJobs,
   machineCpu,
   neighbours,
@@ -183,6 +184,7 @@ const occasionalWorkloads = [
   { draw: sharedVolumes, oneIn: 6, salt: 0x73686172 },
   { draw: handoffs, oneIn: 8, salt: 0x68616e64 },
   { draw: neighbours, oneIn: 8, salt: 0x6e656967 },
+  { draw: inPlaceImages, oneIn: 12, salt: 0x696d6167 },
 ]
 
 /** Each workload has its own random numbers, so adding one leaves the rest of a seed as it is. */

@@ -13,6 +13,7 @@ export interface MachineInit {
   readonly skewMs: number
   readonly driftPpm: number
   readonly capacity: Resources
+  readonly hasDocker?: boolean | undefined
   readonly labels: { readonly [key: string]: string }
   /** The identity of a member that has run before. Left out, the machine is new and named after its index. */
   readonly identity?: MachineIdentity | undefined
@@ -35,7 +36,8 @@ export function simulatedNode({
   name,
   labels,
   capacity,
-}: Pick<NodeBody, 'name' | 'labels' | 'capacity'>): NodeBody {
+  hasDocker,
+}: Pick<NodeBody, 'name' | 'labels' | 'capacity'> & Pick<MachineInit, 'hasDocker'>): NodeBody {
   const knows = {
     canRebalance: true,
     hasInstanceControls: true,
@@ -56,13 +58,20 @@ export function simulatedNode({
   const said = { addresses: [], host: name, version: 'sim', awayUntil: null, ...knows }
   const { devices } = capacity
   const offered = { capacity: withDevices(capacity, undefined), ...(devices && { devices }) }
-  return { ...said, name, labels, ...offered, runtimes: ['process'] }
+  return {
+    ...said,
+    name,
+    labels,
+    ...offered,
+    runtimes: hasDocker ? ['process', 'docker'] : ['process'],
+  }
 }
 
 /** Returns the same machine with an agent that was started with `--join`. */
 export function joining(init: MachineInit, name = `n${init.index}`): MachineInit {
   const { labels, capacity, identity } = init
-  const node = identity?.node ?? simulatedNode({ name, labels, capacity })
+  const node =
+    identity?.node ?? simulatedNode({ name, labels, capacity, hasDocker: init.hasDocker })
   const starts = identity?.starts ?? 0
   return { ...init, identity: { id: idOf(init), node: { ...node, joins: true }, starts } }
 }

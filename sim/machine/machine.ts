@@ -37,6 +37,7 @@ import type { SharedVolumes } from './volume-disk.ts'
 export class Machine implements Agent, AgentMachine {
   readonly index: number
   readonly id: MemberId
+  readonly hasDocker: boolean | undefined
   readonly capacity: Resources
   readonly labels: MachineInit['labels']
   readonly clock: MachineClock
@@ -78,6 +79,7 @@ export class Machine implements Agent, AgentMachine {
     this.index = init.index
     this.#identity = init.identity
     this.id = idOf(init)
+    this.hasDocker = init.hasDocker
     this.capacity = init.capacity
     this.labels = init.labels
     const { skewMs, driftPpm } = init

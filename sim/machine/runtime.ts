@@ -48,6 +48,8 @@ export interface RunningTask {
   readonly pid: number | null
   readonly containerId: string | null
   readonly isContainer: boolean
+  /** The image of a container with `inPlace`. */
+  readonly image?: string
   /** It is of a strict slot, and has a guard. */
   readonly isGuarded: boolean
   readonly isSlowToStop: boolean
@@ -279,6 +281,7 @@ export class TaskRuntime {
     const running = {
       ...{ allocation, job, slot, task, resources, ports },
       ...{ pid, containerId, isContainer, isGuarded: guardedUntil !== undefined },
+      ...(docker?.inPlace && { image: docker.image }),
       isSlowToStop: ignoresStop in effect.task.env,
     }
     this.#running.set(key, running)

@@ -315,6 +315,7 @@ function simulatorOptions(
       cpuCost === true ||
       faults.some(({ fault }) => fault === 'freeze' || fault === 'skip-time') ||
       workload.some(({ load }) => load === 'framework' || load === 'mesh'),
+    hasDocker: workload.some((load) => 'inPlace' in load && load.inPlace),
     capacity: (machine) => capacityOf(topology, machine),
     labels: (machine) => labelsOf(topology, machine),
     ...machines,

@@ -76,6 +76,8 @@ const sizeFields = {
   stopGrace: optional(duration),
   /** The tasks have a `handoff` command, which succeeds so long after its first run. */
   handoff: optional(duration),
+  /** The tasks are containers with `inPlace`, and each edit gives them a new image. */
+  inPlace: optional(boolean()),
   /** The tasks ask for addresses of their own, which they get while the mesh is on. */
   ownAddress: optional(boolean()),
   /** The slots of the jobs are strict: see `singleton` in a job. */

@@ -65,6 +65,7 @@ export interface SimulatorOptions {
   readonly clockDriftPpm?: number
   /** Virtual Unix time at the start. */
   readonly epochMs?: number
+  readonly hasDocker?: boolean
   readonly capacity?: (machine: number) => Resources
   readonly labels?: (machine: number) => { readonly [key: string]: string }
   /**
@@ -183,6 +184,7 @@ export class Simulator {
         (identity && withDevices(identity.node.capacity, identity.node.devices)) ??
         this.options.capacity?.(this.machines.length) ??
         usualCapacity,
+      hasDocker: this.options.hasDocker,
       identity,
     }
     const machine = new Machine(this, joins ? joining(init, name) : init)

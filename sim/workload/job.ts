@@ -24,6 +24,7 @@ export type Sizes = Pick<
   | 'runs'
   | 'lifetimes'
   | 'ownAddress'
+  | 'inPlace'
   | 'singleton'
   | 'reserves'
   | 'onLost'
@@ -78,11 +79,15 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
   const healthyUs = sizes.healthyAfter && drawn(random, durationRangeUs(sizes.healthyAfter), 'even')
   const isChecked = typeof healthyUs === 'number'
   const purposes = [...(isChecked ? ['readiness'] : []), ...(sizes.handoff ? ['alert'] : [])]
+  const [command, edition] = [sleepCommand(runsUs), String(random.below(1_000_000))]
+  const program = sizes.inPlace
+    ? { docker: { image: `app:${edition}`, args: command, inPlace: true } }
+    : { process: { command, ...(sizes.ownAddress && { ownAddress: true }) } }
   const task = {
     name: 'main',
-    process: { command: sleepCommand(runsUs), ...(sizes.ownAddress && { ownAddress: true }) },
+    ...program,
     env: {
-      EDITION: String(random.below(1_000_000)),
+      ...(!sizes.inPlace && { EDITION: edition }),
       ...drawHarm(sizes, random),
       ...(isChecked && { [healthyAfter]: String(Math.floor(healthyUs / 1000)) }),
     },
