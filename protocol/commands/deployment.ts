@@ -3,7 +3,7 @@
 import { isSameContent, type Value } from '../base/value.ts'
 import { hasCanaries, newestVersionOf } from '../placement/job/deployment.ts'
 import { areSameImages } from '../placement/job/images.ts'
-import { isCurrent, type Job, jobVersion } from '../placement/job/job.ts'
+import { type Job, jobVersion } from '../placement/job/job.ts'
 import { type JobVersion, releaseOf } from '../placement/job/proven-version.ts'
 import { changedSettings, givenValues, newValuesOf } from '../placement/job/settings.ts'
 import { kinds } from '../records/kinds.ts'
@@ -98,14 +98,12 @@ function undoesProgramUpgrade(job: Job, earlier: Known, facts: Facts): boolean {
   const programOf = ({ spec }: Known): string | undefined =>
     spec.labels['package.version']?.replace(/-\d+$/, '')
   if (programOf(earlier) === programOf(newestVersionOf(job))) return false
-  const hasWorked =
-    job.spec.type === 'system'
-      ? facts.allocationsOf(job.id).some(({ body }) => body.proven && isCurrent(job, body))
-      : isThrough(job, facts)
-  return (
-    hasWorked &&
-    versionsOf(job, facts).some(({ spec }) => spec.labels['package.previous'] !== undefined)
-  )
+  const known = versionsOf(job, facts)
+  if (known.every(({ spec }) => spec.labels['package.previous'] === undefined)) return false
+  const hasWorked = ({ version }: Known): boolean =>
+    facts.allocationsOf(job.id).some(({ body }) => body.proven && body.version === version)
+  const last = job.spec.type === 'system' ? known.find(hasWorked) : provenVersions(job, facts)[0]
+  return last !== undefined && programOf(last) !== programOf(earlier)
 }
 
 function isSame(a: Known, b: Known, { count }: Job): boolean {

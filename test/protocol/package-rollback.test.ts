@@ -5,16 +5,16 @@ import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const guard = { ifMatch: null, copies: null }
 
-function versionAfterRollback(type, labels, command = ['new']) {
+function versionAfterRollback(type, labels, ...commands) {
   const agents = new Agents()
-  agents.start('a')
+  for (const member of 'ab') agents.start(member)
   const ask = (request) => {
     agents.advance(60_000)
     agents.ask('a', { ...request, ...guard })
   }
   for (const [each, run] of [
     [{ 'package.version': '1.0-1' }, ['old']],
-    [labels, command],
+    ...commands.map((command) => [labels, command]),
   ]) {
     const spec = {
       id: 'db',
@@ -32,9 +32,10 @@ function versionAfterRollback(type, labels, command = ['new']) {
 for (const type of ['service', 'system'])
   test(`only a finished step between listed versions is kept: ${type}`, () => {
     const step = { 'package.version': '2.0-1', 'package.previous': '1.0' }
-    assert.is(versionAfterRollback(type, step), '2.0-1')
+    assert.is(versionAfterRollback(type, step, ['new']), '2.0-1')
+    assert.is(versionAfterRollback(type, step, ['new'], ['crash', '100', '1']), '2.0-1')
     assert.is(versionAfterRollback(type, step, ['crash', '100', '1']), '1.0-1')
-    assert.is(versionAfterRollback(type, { 'package.version': '2.0-1' }), '1.0-1')
+    assert.is(versionAfterRollback(type, { 'package.version': '2.0-1' }, ['new']), '1.0-1')
   })
 
 test.run()
