@@ -26,7 +26,27 @@ export function send(
   channel: keyof typeof channels,
   payload: Uint8Array | string,
 ): Promise<void> {
-  const message = Buffer.concat([Buffer.of(channels[channel]), Buffer.from(payload)])
+  const write = channel === 'stdout' || channel === 'stderr' ? sendData : sendMessage
+  return write(socket, channels[channel], Buffer.from(payload))
+}
+
+/** Some clients refuse a message of over 64 KiB. */
+const dataBytesMax = 32 * 1024
+
+/** Sends a part of a byte stream, in at least one message. */
+export async function sendData(
+  socket: WebSocket,
+  channel: number,
+  bytes: Uint8Array,
+): Promise<void> {
+  const sent: Promise<void>[] = []
+  for (let at = 0; at === 0 || at < bytes.length; at += dataBytesMax)
+    sent.push(sendMessage(socket, channel, bytes.subarray(at, at + dataBytesMax)))
+  await Promise.all(sent)
+}
+
+function sendMessage(socket: WebSocket, channel: number, bytes: Uint8Array): Promise<void> {
+  const message = Buffer.concat([Buffer.of(channel), bytes])
   return new Promise((resolve, reject) => {
     socket.send(message, (error) => (error ? reject(error) : resolve()))
   })

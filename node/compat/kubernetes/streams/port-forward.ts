@@ -2,6 +2,7 @@
  * `port-forward` in its three forms. kubectl opens two streams of SPDY for each connection, since 1.31 inside a
  * WebSocket. The libraries for Python and JavaScript open a WebSocket for each, with two channels for each port.
  */
+
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { finished } from 'node:stream/promises'
@@ -9,6 +10,7 @@ import type { FastifyReply } from 'fastify'
 import { createWebSocketStream, type WebSocket } from 'ws'
 import { connectToTask, isPort } from '../../../api/exec/connect.ts'
 import { watchClient } from '../../../api/exec/talk.ts'
+import { sendData } from '../../../http/channels.ts'
 import { offeredProtocols } from '../../../http/upgrade.ts'
 import { badRequest } from '../schema/status-error.ts'
 import { type ContainerCall, upgrade } from './call.ts'
@@ -86,7 +88,9 @@ export function forwardStreams(connection: Duplex, connect: Connect): void {
 /** The data of port i go through channel 2i, and its errors through 2i + 1. Each begins with the number of the port. */
 async function forwardChannels(socket: WebSocket, ports: readonly number[], connect: Connect) {
   const send = (channel: number, bytes: Uint8Array, done?: () => void) =>
-    socket.send(Buffer.concat([Buffer.of(channel), bytes]), () => done?.())
+    void sendData(socket, channel, bytes)
+      .catch(() => undefined)
+      .then(done)
   const streams = ports.map((port, i) => {
     for (const channel of [2 * i, 2 * i + 1]) send(channel, Buffer.of(port, port >> 8))
     return new Duplex({
