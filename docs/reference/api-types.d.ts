@@ -643,6 +643,8 @@ export interface Schemas {
         groups?: ReadonlyArray<string>
         nonRoot?: boolean
         fresh?: boolean
+        inPlace?: boolean
+        resultFile?: string
         privileged?: boolean
         noNewPrivileges?: boolean
         stdin?: "open" | "once"
@@ -1194,6 +1196,8 @@ export interface Schemas {
             groups?: ReadonlyArray<string>
             nonRoot?: boolean
             fresh?: boolean
+            inPlace?: boolean
+            resultFile?: string
             privileged?: boolean
             noNewPrivileges?: boolean
             stdin?: "open" | "once"
@@ -1722,6 +1726,8 @@ export interface Schemas {
           groups?: ReadonlyArray<string>
           nonRoot?: boolean
           fresh?: boolean
+          inPlace?: boolean
+          resultFile?: string
           privileged?: boolean
           noNewPrivileges?: boolean
           stdin?: "open" | "once"
@@ -2068,6 +2074,7 @@ export interface Schemas {
           remedy?: string
           scope?: string
         }>
+        result?: string
       }>
       createdAt: number
       runningSince?: number
@@ -2371,6 +2378,8 @@ export interface Schemas {
           groups?: ReadonlyArray<string>
           nonRoot?: boolean
           fresh?: boolean
+          inPlace?: boolean
+          resultFile?: string
           privileged?: boolean
           noNewPrivileges?: boolean
           stdin?: "open" | "once"
@@ -3000,6 +3009,7 @@ export interface Schemas {
         remedy?: string
         scope?: string
       }>
+      result?: string
     }>
     createdAt: number
     runningSince?: number
@@ -4560,6 +4570,8 @@ export interface Schemas {
             groups?: ReadonlyArray<string>
             nonRoot?: boolean
             fresh?: boolean
+            inPlace?: boolean
+            resultFile?: string
             privileged?: boolean
             noNewPrivileges?: boolean
             stdin?: "open" | "once"

@@ -81,8 +81,9 @@ export interface TaskStatus {
   readonly image?: string
   /** With `docker.inPlace`: the image that its last start has named. */
   readonly imageName?: string
-  /** What its last run has left in its `docker.resultFile`. */
+  /** With `docker.resultFile`: what its last ended run has left there, and the exit code before its last restart. */
   readonly result?: string
+  readonly lastExitCode?: number
 }
 
 /** The body of an allocation's record. */
@@ -287,6 +288,7 @@ export function unfinishedTasks({
   return `${ended.join(', ')} ${have} ended, ${others.join(', ')} still ${run}`
 }
 
+const exitCode = integer(-2_147_483_648, 4_294_967_295)
 const reason = nullable(text({ max: 4096 }))
 /** Later versions may add fields. Those are kept and passed on. */
 const open = { keepUnknown: true }
@@ -299,7 +301,7 @@ const taskStatusSchema = object(
     startedAt: nullable(natural),
     pid: nullable(natural),
     containerId: nullable(text({ max: 256 })),
-    exitCode: nullable(integer(-2_147_483_648, 4_294_967_295)),
+    exitCode: nullable(exitCode),
     reason,
     cause: optional(causeSchema),
     failingCheck: optional(text({ max: 4096 })),
@@ -308,6 +310,7 @@ const taskStatusSchema = object(
     role: optional(roleSchema),
     image: optional(text({ max: 256 })),
     imageName: optional(text({ max: 512 })),
+    lastExitCode: optional(exitCode),
     result: optional(text({ max: limits.taskResultBytes })),
   },
   open,

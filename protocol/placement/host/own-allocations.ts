@@ -35,6 +35,7 @@ import type { BeginResponse } from '../state/message.ts'
 import { stablePorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import type { Leases } from '../strict/leases.ts'
+import { withLastImages } from '../tasks/in-place.ts'
 import type { RunStep } from '../tasks/step.ts'
 import { notDurableRetryMs } from '../tasks/task-answers.ts'
 import { OwnVolumes } from '../volumes/own-volumes.ts'
@@ -114,7 +115,8 @@ export class OwnAllocations {
   restore({ body, stamp }: Placed, now: Millis): void {
     const { context, config } = this.#init
     const found = versionOfAllocation(body, this.#init)
-    const known = { ...found, spec: found.spec ?? this.pinned.of(body.id) }
+    const pinned = this.pinned.of(body.id)
+    const known = { ...found, spec: found.spec ?? (pinned && withLastImages(pinned, body.tasks)) }
     const before = scheduleOfRun(body.job) === undefined ? undefined : bodyBefore(body)
     if (before !== undefined) this.#beginRequests.add(body.id, now + config.unknownMemberMs)
     const runner = new AllocationRunner(before ?? body, known, now, context.toNow(millisOf(stamp)))

@@ -1,10 +1,12 @@
 /** Finds the version of a job that an allocation was started with. */
+
 import type { GivenValues } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
+import { withLastImages } from '../tasks/in-place.ts'
 import { isCurrent, jobVersion } from './job.ts'
 import { versionOf } from './proven-version.ts'
 import { givenValues } from './settings.ts'
@@ -26,7 +28,7 @@ export function specOfAllocation(
     const kept = kinds.spec.read(written.body)
     if (kept === undefined) continue
     const version = jobVersion(kept.generation, written.author, written.counter)
-    if (version === body.version) return kept.spec
+    if (version === body.version) return withLastImages(kept.spec, body.tasks)
   }
   return undefined
 }

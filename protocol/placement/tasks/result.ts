@@ -4,9 +4,10 @@ import { limits } from '../../base/limits.ts'
 import type { TaskRun } from './task-state.ts'
 
 export function withResult(run: TaskRun, text: string | undefined, tasks: number): TaskRun {
-  if (text === undefined) return run
+  const { result: before, ...status } = run.status
+  if (text === undefined) return before === undefined ? run : { ...run, status }
   const share = Math.min(limits.taskResultBytes, Math.floor(limits.allocationResultBytes / tasks))
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(share))
   const result = text.slice(0, read)
-  return result === run.status.result ? run : { ...run, status: { ...run.status, result } }
+  return result === before ? run : { ...run, status: { ...status, result } }
 }

@@ -171,7 +171,8 @@ export class TaskGroup {
       // The earlier agent may have stopped it for its new image. That exit code says nothing about its work.
       const cause = run.mayRun && observed?.running === false && changedImage(run)
       if (cause) return restarted(run, cause, now)
-      const noted = withResult(run, observed?.result, this.#runs.length)
+      const noted =
+        observed?.running === false ? withResult(run, observed.result, this.#runs.length) : run
       return reattached(noted, observed, this.#endRule(run), facts)
     })
     const isStopping = this.#owner.plannedEnd !== undefined

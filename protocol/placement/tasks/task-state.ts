@@ -126,9 +126,18 @@ export function startAsked(run: TaskRun, id: EffectId): TaskRun {
     !run.mayRun,
     'a task was started again before it was certain that its last run had ended',
   )
-  const { conditions: _, result: __, ...rest } = run.status
+  const { conditions: _, ...rest } = run.status
   const image = run.spec?.docker?.inPlace && { imageName: run.spec.docker.image }
-  const status = { ...rest, ...image, state: 'starting' as const, pid: null, containerId: null }
+  const { exitCode } = run.status
+  const last = run.spec?.docker?.resultFile && exitCode !== null && { lastExitCode: exitCode }
+  const status = {
+    ...rest,
+    ...image,
+    ...last,
+    state: 'starting' as const,
+    pid: null,
+    containerId: null,
+  }
   const asked = { starting: id, mayRun: true, isUnobserved: false }
   return { ...run, status, ...asked, retryAt: null, earlyExit: null }
 }

@@ -1,6 +1,8 @@
 /** What only real containers can show of a pod: shared processes, and the logs that a collector finds. */
+import { once } from 'node:events'
 import Docker from 'dockerode'
 import * as assert from 'uvu/assert'
+import { WebSocket } from 'ws'
 import { LocalCluster, until } from '../../../scripts/cluster/cluster.ts'
 import { suiteInsideEngine } from '../beds/engine.ts'
 
@@ -173,6 +175,7 @@ for (const restartPolicy of ['Always', 'Never'])
     const { Config } = await new Docker().getContainer(a.containerID.split('//')[1]).inspect()
     assert.equal([a.image, Config.Image], ['local/next:2', 'local/next:2'])
     assert.ok(a.restartCount > 0)
+    assert.is(a.lastState.terminated.exitCode, 143)
     assert.equal([b.containerID, b.restartCount], [pod.status.containerStatuses[1].containerID, 0])
   })
 
@@ -192,6 +195,22 @@ containers('any user can leave a termination message, of up to 4 KiB', async () 
     status.containerStatuses.map(({ state }) => state.terminated.message),
     ['42', 'y\n'.repeat(2048)],
   )
+})
+
+containers('a forwarded port sends no message of over 64 KiB', async () => {
+  await create('large', {
+    containers: [container('main', 'head -c 1000000 /dev/zero > f; httpd; echo up; sleep 999')],
+  })
+  await logMatches('large', 'main', /^up/)
+  const url = `${cluster.agents[0].api}${pods}/large/portforward?ports=80`
+  const socket = new WebSocket(url, 'v4.channel.k8s.io', { maxPayload: 65_536 })
+  let bytes = 0
+  socket.on('open', () => socket.send(Buffer.from('\0GET /f HTTP/1.0\r\n\r\n')))
+  socket.on('message', (message) => {
+    bytes += message.length
+  })
+  await once(socket, 'close')
+  assert.ok(bytes > 1_000_000)
 })
 
 containers.run()

@@ -140,13 +140,19 @@ function containerStatus(instance: Instance, { name, image = '' }: Fields, isNew
   )
   const isWell = started && (body.healthy || (isAnotherWrong && task.failingCheck === undefined))
   const now = stateOf(instance, task, isNew)
-  const hasEndedBefore = now.terminated === undefined && task.exitCode !== null
   return {
     ...{ ...about, started, state: now },
     ready: task.role === 'init' ? hasDoneItsWork(task) : isWell,
-    lastState: hasEndedBefore ? { terminated: endOf(instance, task) } : {},
+    lastState: now.terminated ? {} : lastStateOf(instance, task),
     ...(task.containerId !== null && { containerID: `docker://${task.containerId}` }),
   }
+}
+
+function lastStateOf(instance: Instance, task: TaskStatus): Fields {
+  if (task.exitCode !== null) return { terminated: endOf(instance, task) }
+  if (task.lastExitCode === undefined) return {}
+  const end = endOf(instance, { ...task, exitCode: task.lastExitCode, startedAt: null })
+  return { terminated: { ...end, finishedAt: timeAt(task.startedAt ?? 0) } }
 }
 
 function stateOf(instance: Instance, task: TaskStatus, isNew: boolean): Fields {

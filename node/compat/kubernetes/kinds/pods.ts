@@ -66,6 +66,14 @@ export const pods: Resource = {
   write: (state, object, held) => write(state, object, held as HeldPod | undefined),
   remove: (state, held, how) => remove(state, held as HeldPod, how),
   gone: podsGone,
+  asGone,
+}
+
+function asGone(pod: KubeObject): KubeObject {
+  const conditions = pod.status.conditions.map((each: Fields) =>
+    ['Ready', 'ContainersReady'].includes(each.type) ? { ...each, status: 'False' } : each,
+  )
+  return { ...pod, status: { ...pod.status, conditions } }
 }
 
 export function podsAt(state: State, stem: Named): HeldPod[] {
@@ -203,9 +211,10 @@ function ownerWarning({ owner }: Instance, labels: Labels): string[] {
 function noteOn(state: State, { instance, object }: HeldPod, changed: Fields, isHidden = false) {
   const { name, uid, labels = {}, annotations, deletionTimestamp } = changed
   // The note of a slot that waits keeps the uid by which it is found.
-  const found = instance.allocation
-    ? uid
-    : uidOf(waitingPlace(instance.owner!.job.id, instance.slot).id)
+  const found =
+    instance.allocation || instance.owner?.object.kind === 'Pod'
+      ? uid
+      : uidOf(waitingPlace(instance.owner!.job.id, instance.slot).id)
   const metadata = { name, uid: found, labels, annotations, deletionTimestamp }
   return state.put(documentOf('pods', instance), {
     object: { apiVersion: 'v1', kind: object.kind, metadata },

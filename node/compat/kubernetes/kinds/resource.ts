@@ -106,6 +106,8 @@ export interface Resource extends Naming, KindName {
   write?(state: State, object: KubeObject, held: Held | undefined): Plan
   /** Takes the place of `write` for the subresource `status`. Only the status and its owners differ from `held`. */
   writeStatus?(state: State, object: KubeObject, held: Held): Plan
+  /** Returns the last state of a deleted object. A watch may have skipped the steps of its end. */
+  asGone?(object: KubeObject): KubeObject
   /** Takes out of the answer to an update what a controller of Kubernetes would change only later. */
   asAnswered?(object: KubeObject, before: KubeObject): KubeObject
   /** Whether a write that changes nothing has something to do all the same. */

@@ -19,13 +19,20 @@ const annotation = 'kubernetes.io/service-account'
 export function withAccountToken(call: Call, state: State, draft: Draft): Draft {
   const { object, warnings } = draft
   const isWanted = builtInKind(object) === 'Secret' && object.type === `${annotation}-token`
-  if (!isWanted || object.data?.token || isDryRun(call)) return draft
+  if (!isWanted || hasToken(state, object) || isDryRun(call)) return draft
   try {
     return { ...draft, object: filled(call, state, object) }
   } catch (error) {
     if (!(error instanceof StatusError)) throw error
     return { ...draft, warnings: [...warnings, `this Secret gets no token: ${error.message}`] }
   }
+}
+
+/** The token of a deleted account does not count. */
+function hasToken(state: State, { data, metadata }: KubeObject): boolean {
+  const { namespace = '', annotations = {} } = metadata
+  const uid = uidOfAccount(state, { namespace, name: annotations[`${annotation}.name`] ?? '' })
+  return Boolean(data?.token) && (annotations[`${annotation}.uid`] ?? uid) === uid
 }
 
 function filled({ request, backend }: Call, state: State, object: KubeObject): KubeObject {

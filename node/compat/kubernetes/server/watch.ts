@@ -11,9 +11,10 @@ import { restMs } from '../../../base/rest.ts'
 import { changeMarkOf, isNotReady } from '../../../cluster/checked-view.ts'
 import { Unconverted } from '../custom/conversion.ts'
 import type { OnError } from '../mount.ts'
-import type { Fields } from '../objects/object.ts'
+import { type Fields, type KubeObject, namedBy } from '../objects/object.ts'
 import { expired, withCode } from '../objects/refusals.ts'
 import { StatusError } from '../schema/status-error.ts'
+import type { State } from '../store/state.ts'
 import { authorize } from './authorize.ts'
 import { type Call, isSet, numberOf } from './call.ts'
 import { differences, differencesThrough } from './differences.ts'
@@ -21,7 +22,7 @@ import { isServed } from './kinds.ts'
 import type { Listings } from './listings.ts'
 import { Known, Look, type News } from './look.ts'
 import { presentOne } from './present.ts'
-import { type Selection, selectionOf } from './read.ts'
+import { find, type Selection, selectionOf } from './read.ts'
 import { eventsSince, type Seen, type WatchEvent } from './resume.ts'
 import { TouchedFeed } from './touched.ts'
 
@@ -239,9 +240,17 @@ function send(
   look: Look,
   events: readonly WatchEvent[],
 ): Promise<void> {
-  return look.reading.forEach(events, ({ type, object }) =>
-    write(response, type, presentOne(call, object, look.now)),
-  )
+  return look.reading.forEach(events, ({ type, object }, state) => {
+    const last = type === 'DELETED' ? lastStateOf(object, call, state) : object
+    write(response, type, presentOne(call, last, look.now))
+  })
+}
+
+/** The object may only have left the selection, and a resumed watch may have only its name. */
+function lastStateOf(object: KubeObject, { resource }: Call, state: State): KubeObject {
+  if (resource.asGone === undefined || object.status === undefined) return object
+  const present = find(state.partial, { resource, ...namedBy(object) })
+  return present?.object.metadata.uid === object.metadata.uid ? object : resource.asGone(object)
 }
 
 /** The watch may have ended during a pause. */

@@ -188,4 +188,41 @@ inWorld(
   },
 )
 
+inWorld('a pod is not ready in the event of its deletion', async (world, must) => {
+  await must('POST', `${shop}/pods`, pod('a'))
+  world.cluster.settle()
+  const { metadata, items } = await must('GET', `${shop}/pods`)
+  await must('DELETE', `${shop}/pods/a?gracePeriodSeconds=0`)
+  const query = `watch=1&timeoutSeconds=1&resourceVersion=${metadata.resourceVersion}`
+  const response = await fetch(`${world.url}${shop}/pods?${query}`)
+  pass(world, 2000)
+  const { type, object } = await response.json()
+  const readiness = ({ status }) => status.conditions.find((each) => each.type === 'Ready').status
+  assert.equal([readiness(items[0]), type, readiness(object)], ['True', 'DELETED', 'False'])
+})
+
+inWorld(
+  'an instance that awaits its rollout keeps its last image through a restart of the agent',
+  async (world) => {
+    const submit = (image, env = {}) =>
+      world.cluster.submit({
+        id: 'web',
+        update: { manual: true },
+        tasks: [{ name: 'main', docker: { image, inPlace: true }, env }],
+      })
+    for (const version of [['app:1'], ['app:2'], ['app:3', { A: 'b' }]]) {
+      submit(...version)
+      pass(world, 30_000)
+    }
+    world.cluster.agents.kill(world.cluster.view().self)
+    world.cluster.start('n1')
+    pass(world, 30_000)
+    const tasks = world.cluster.running('web').flatMap(({ body }) => body.tasks)
+    assert.equal(
+      tasks.map(({ imageName, restarts }) => [imageName, restarts]),
+      [['app:2', 1]],
+    )
+  },
+)
+
 test.run()
