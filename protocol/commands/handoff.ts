@@ -19,7 +19,11 @@ export function handoffProblem(
   if (wanted.count === 0 || handoffTaskOf(wanted) === undefined) return undefined
   if (wanted.type === 'system') return undefined
   if (job === undefined || job.count === 0) return startProblem(wanted, facts)
-  for (let slot = wanted.count; slot < job.count; slot++) {
+  // An earlier scale-down may not have finished.
+  const unfinished =
+    wanted.count < job.count ? slotsWithData(wanted, facts).filter((slot) => slot >= job.count) : []
+  const removed = Array.from({ length: job.count - wanted.count }, (_, i) => wanted.count + i)
+  for (const slot of [...removed, ...unfinished]) {
     const obstacle = obstacleIn(job, slot, facts)
     if (obstacle !== undefined)
       return refusal('invalid', `${job.id} cannot be scaled down: instance ${slot} ${obstacle}`)
@@ -27,16 +31,21 @@ export function handoffProblem(
   return undefined
 }
 
-/** Stopping all instances needs no handoff. So all of them have to start again. */
-function startProblem(wanted: JobSpec, { volumes }: Facts): Problem | undefined {
+/** The slots whose data no handoff has moved away. */
+function slotsWithData(wanted: JobSpec, { volumes }: Facts): number[] {
   const names = keptVolumes(wanted).map(({ name }) => name)
-  let needed = 0
+  const slots: number[] = []
   for (const { id, member, body } of volumes.ofJob(wanted.id)) {
     if (!awaitsHandoff(body) || !names.includes(body.name) || volumes.isDeleted(member, id))
       continue
-    if (volumes.lastOf(body.job, body.slot, body.name)?.id === id)
-      needed = Math.max(needed, body.slot + 1)
+    if (volumes.lastOf(body.job, body.slot, body.name)?.id === id) slots.push(body.slot)
   }
+  return slots
+}
+
+/** Stopping all instances needs no handoff. So all of them have to start again. */
+function startProblem(wanted: JobSpec, facts: Facts): Problem | undefined {
+  const needed = Math.max(-1, ...slotsWithData(wanted, facts)) + 1
   if (wanted.count >= needed) return undefined
   return refusal(
     'invalid',

@@ -304,4 +304,13 @@ handoff('a handoff that could not be enforced is refused', () => {
   for (const fields of wrong) assert.match(cluster.submit(fields).problem.issues[0].path, 'handoff')
 })
 
+handoff('a scale-down does not overtake one that is interrupted', () => {
+  const cluster = new Cluster(['wait', '60000'])
+  assert.ok(cluster.scale(2, 5).ok)
+  cluster.hostOf(2).powerOff()
+  cluster.run(20 * second)
+  assert.match(cluster.scale(1).problem?.detail ?? 'accepted', 'instance 2 has data')
+  assert.ok(cluster.scale(3).ok)
+})
+
 handoff.run()
