@@ -102,8 +102,10 @@ function undoesProgramUpgrade(job: Job, earlier: Known, facts: Facts): boolean {
   if (known.every(({ spec }) => spec.labels['package.previous'] === undefined)) return false
   const hasWorked = ({ version }: Known): boolean =>
     facts.allocationsOf(job.id).some(({ body }) => body.proven && body.version === version)
-  const last = job.spec.type === 'system' ? known.find(hasWorked) : provenVersions(job, facts)[0]
-  return last !== undefined && programOf(last) !== programOf(earlier)
+  const running = job.deployment?.failure === undefined ? known.find(hasWorked) : undefined
+  return [running, provenVersions(job, facts)[0]].some(
+    (each) => each && programOf(each) !== programOf(earlier),
+  )
 }
 
 function isSame(a: Known, b: Known, { count }: Job): boolean {

@@ -44,10 +44,14 @@ export function planVersionStep(
 /** Throws unless the wanted version can use the volumes that an uninstalled one has left. */
 export function requireReadableData(found: Package, stopped: PresentJob, wanted: string): void {
   const written = programVersionOf(stopped)
-  if (written === wanted || versionOf(found, wanted)!.from.includes(written)) return
+  // Nothing tells whether its last upgrade had finished.
+  const possible = [written, stopped.spec.labels[previousVersionLabel] ?? written]
+  const { from } = versionOf(found, wanted)!
+  const unsafe = possible.find((each) => each !== wanted && !from.includes(each))
+  if (written === wanted || unsafe === undefined) return
   throw new PackageFailure(
-    `the volumes of ${stopped.id} are from version ${written}, which cannot safely change to ${wanted}: ` +
-      `install ${written}, or delete them with \`starling uninstall ${stopped.id} --volumes\``,
+    `the volumes of ${stopped.id} may be from version ${unsafe}, which cannot safely change to ${wanted}: ` +
+      `install ${written} first, or delete them with \`starling uninstall ${stopped.id} --volumes\``,
   )
 }
 

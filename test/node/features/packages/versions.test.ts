@@ -56,13 +56,15 @@ test('a version for another platform has its own files and nodes', () => {
 })
 
 test('an installation on old volumes takes only the listed steps too', () => {
-  const again = (given, hasVolumes = true) =>
+  const again = (given, hasVolumes = true, spec = installed('2.0')) =>
     planInstallation(db, { name: 'db', given, isUpgrade: false }, [], {
       id: 'db',
-      spec: installed('2.0'),
+      spec,
       hasVolumes,
     }).jobs[0].labels['package.version']
-  assert.throws(() => again({ version: '1.0' }), /volumes of db are from version 2.0/)
+  assert.throws(() => again({ version: '1.0' }), /from version 2.0/)
+  const upgrading = upgrade(installed('1.0'), { version: '2.0' })
+  assert.throws(() => again({ version: '3.0' }, true, upgrading), /from version 1.0/)
   assert.equal(
     [again({}), again({ version: '3.0' }), again({ version: '1.0' }, false)],
     ['2.0-7', '3.0-7', '1.0-7'],
