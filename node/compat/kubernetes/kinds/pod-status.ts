@@ -152,7 +152,7 @@ function lastStateOf(instance: Instance, task: TaskStatus): Fields {
   if (task.exitCode !== null) return { terminated: endOf(instance, task) }
   if (task.lastExitCode === undefined) return {}
   const end = endOf(instance, { ...task, exitCode: task.lastExitCode, startedAt: null })
-  return { terminated: { ...end, finishedAt: timeAt(task.startedAt ?? 0) } }
+  return { terminated: { ...end, message: task.result, finishedAt: timeAt(task.startedAt ?? 0) } }
 }
 
 function stateOf(instance: Instance, task: TaskStatus, isNew: boolean): Fields {

@@ -43,7 +43,8 @@ function filled({ request, backend }: Call, state: State, object: KubeObject): K
   requireAllowed(state, caller, { ...wish, ...account, isGlobal: false })
   requireAccountHeld(state, caller, account)
   const uid = uidOfAccount(state, account)
-  if (uid === undefined) throw withCode(404, `create the service account "${account.name}" first`)
+  if (uid === undefined)
+    throw withCode(404, `create the service account "${account.name}", and then this Secret again`)
   // An older agent would accept the token after the deletion of the Secret.
   const older = state.olderNode('hasNeighbours')
   if (older !== undefined) throw withCode(422, `upgrade the agent of the node ${older} first`)
