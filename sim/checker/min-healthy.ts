@@ -59,6 +59,9 @@ export class MinHealthyChecker implements TaskWatcher {
     // Its node has lost its block, so it served nobody.
     if (view.hostOf({ member: machine.id, body }) === undefined) return
     if (stopped.slot >= job.count || this.#ledger.wasStoppedByHand(allocation)) return
+    // A new image for `inPlace` is an explicit stop too. The allocation goes on.
+    if (body.state === 'running' && body.tasks.some(({ imageName }) => imageName !== undefined))
+      return
     // A lease ends a whole term after the fault that has kept it from being renewed.
     const delayUs = body.cause?.code === 'lease-unavailable' ? this.#leaseUs : 0
     if (!this.#calm.holdsSince(nowUs - delayUs) || this.#isServed(stopped, nowUs)) return

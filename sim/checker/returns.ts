@@ -29,7 +29,11 @@ export class ReturnChecker implements TaskWatcher {
       this.#starts.set(allocation, { life, atUs: nowUs, isRevival: last !== undefined })
   }
 
-  onStopAsked({ id, core, nowUs }: Machine, { allocation }: StopTask): void {
+  onStopAsked({ id, core, nowUs, life, runtime }: Machine, { allocation }: StopTask): void {
+    const last = this.#starts.get(allocation)
+    // It has outlived the earlier agent, so its next start is an ordinary restart.
+    if (last && runtime.running().some((each) => each.allocation === allocation))
+      this.#starts.set(allocation, { ...last, life })
     const view = core.view()
     const body = view.allocation(allocation)?.body
     const reason = body?.wasHealthy ? readReason('stop', body) : undefined

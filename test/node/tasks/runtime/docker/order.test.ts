@@ -138,7 +138,9 @@ test('a command that is killed with its container does not hide the cause of the
   await engine.up()
   const told: Told[] = []
   const docker = connectDocker({ socketPath: engine.socketPath })
-  const known = new KnownContainers(docker, 'n', (ref, exit) => told.push({ ref, exit }))
+  const known = new KnownContainers(docker, 'n', '/nonexistent', (ref, exit) =>
+    told.push({ ref, exit }),
+  )
   try {
     known.addStarted(main('a'), {}, (await inspect(docker, id))!)
     engine.ending = { ExitCode: 137, OOMKilled: false }
@@ -156,7 +158,7 @@ test('a SIGKILL without a cause names the memory limit, unless the agent has sto
   const engine = new ScriptedEngine()
   await engine.up()
   const docker = connectDocker({ socketPath: engine.socketPath })
-  const known = new KnownContainers(docker, 'n', () => {})
+  const known = new KnownContainers(docker, 'n', '/nonexistent', () => {})
   const messageOf = async (allocation: string) =>
     (await known.settle(known.get(main(allocation))!, inspect))?.reason.message
   try {
