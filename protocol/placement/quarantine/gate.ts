@@ -96,5 +96,6 @@ export function reasonToHold(
 ): QuarantineReason | undefined {
   const quarantine = quarantines.blocking(job.id, now)
   if (quarantine === undefined || isProven(body) || !isCurrent(job, body)) return undefined
+  quarantines.loadEvidence(job, now)
   return reasonOf(quarantine)
 }

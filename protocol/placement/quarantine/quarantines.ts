@@ -182,6 +182,7 @@ export class Quarantines {
   refusalOfHost(job: Job, now: Millis): QuarantineReason | undefined {
     const quarantine = this.of(job.id, now)
     if (quarantine === undefined) return undefined
+    this.loadEvidence(job, now)
     const { context, inventory, isMeantFor } = this.#init
     const { retryAt, retryAnywhereAt, members } = quarantine
     if (retryAt === undefined || now < retryAt) return reasonOf(quarantine)
@@ -194,6 +195,12 @@ export class Quarantines {
     })
     const turn = Math.floor((now - retryAt) / turnMs(job)) % Math.max(1, order.length)
     return order[turn] === context.self && !this.hasTrial(job.id) ? undefined : reasonOf(quarantine)
+  }
+
+  /** With shards a host knows its own losses, but not the instances elsewhere that excuse them. */
+  loadEvidence(job: Job, now: Millis): void {
+    const shards = this.#init.context.shards?.()
+    if (shards?.isSharded(job)) shards.want([job.id], now)
   }
 
   /** Whether an unproven instance of the job's version, or of another run of it, is on a node that is not down. */
