@@ -38,7 +38,7 @@ import { tryPackage } from './trials/packages.ts'
 import { tryPeers } from './trials/peers/trial.ts'
 import { tryPods } from './trials/pods/trial.ts'
 import { tryProduction } from './trials/production/trial.ts'
-import { tryCertManager } from './trials/public-operators/cert-manager.ts'
+import { tryCertManager } from './trials/public-operators/certificates.ts'
 import { tryCloudNativePg } from './trials/public-operators/cloudnative-pg.ts'
 import { trySimulatedRebalance } from './trials/rebalance/simulated.ts'
 import { tryRebalance } from './trials/rebalance/trial.ts'
@@ -192,8 +192,8 @@ operators: the operator of dask-kubernetes and a kopf operator with webhooks run
   keeps the programs in .starling/clients/.
 cert-manager: it is built from the checkout in $CERT_MANAGER, and gets a certificate from Pebble, which three ingresses
   must serve. It needs what operator needs, pebble, and the programs of scripts/testbed/install-kubernetes.sh.
-cloudnative-pg: it is built from its Go module and runs three instances. The primary's machine dies, and no committed row
-  may be lost. It needs the same, with Debian's postgresql in place of pebble.
+cloudnative-pg: it is built from its Go module and runs three instances. The primary's machine dies, and no committed
+  row may be lost. It needs the same, with Debian's postgresql in place of pebble.
 outlets: three machines send events, logs and traces to real receivers while agents die, and starling forward follows
   a container. It needs root, docker, curl, openssl, pip, rsyslog with rsyslog-gnutls, and Go, with which it builds
   VictoriaLogs and the OpenTelemetry Collector into .starling/clients/. $ONLY selects parts by a pattern.

@@ -25,7 +25,7 @@ export function reservedWeight(key: string, body: Value): number {
   return allocationWeight + allocation.tasks.length * taskWeight
 }
 
-/** Cuts the messages of the tasks and drops their results, so that the record fits its reserved weight. All codes stay. */
+/** Cuts the tasks' messages and drops their results, so that the record fits its reserved weight. All codes stay. */
 export function withShortMessages(body: AllocationBody): AllocationBody {
   return { ...body, tasks: body.tasks.map(shortStatus) }
 }

@@ -22,7 +22,11 @@ import type { AllocationBody } from '../../records/allocation.ts'
 import { type Resources, shortage, subtract } from '../../records/job/resources.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import type { Reason } from '../../records/reasons.ts'
-import { settingsOfAllocation, versionOfAllocation } from '../job/allocation-spec.ts'
+import {
+  settingsOfAllocation,
+  versionOfAllocation,
+  withLastImages,
+} from '../job/allocation-spec.ts'
 import { isLastTry } from '../job/batch.ts'
 import { missingDocument } from '../job/documents.ts'
 import { isCurrent } from '../job/job.ts'
@@ -35,7 +39,6 @@ import type { BeginResponse } from '../state/message.ts'
 import { stablePorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import type { Leases } from '../strict/leases.ts'
-import { withLastImages } from '../tasks/in-place.ts'
 import type { RunStep } from '../tasks/step.ts'
 import { notDurableRetryMs } from '../tasks/task-answers.ts'
 import { OwnVolumes } from '../volumes/own-volumes.ts'

@@ -1,12 +1,11 @@
 /** Finds the version of a job that an allocation was started with. */
 
 import type { GivenValues } from '../../contract/effect.ts'
-import type { AllocationBody } from '../../records/allocation.ts'
+import type { AllocationBody, TaskStatus } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
-import { withLastImages } from '../tasks/in-place.ts'
 import { isCurrent, jobVersion } from './job.ts'
 import { versionOf } from './proven-version.ts'
 import { givenValues } from './settings.ts'
@@ -31,6 +30,16 @@ export function specOfAllocation(
     if (version === body.version) return withLastImages(kept.spec, body.tasks)
   }
   return undefined
+}
+
+/** An allocation that awaits its rollout keeps the images that it has got since the version that it began with. */
+export function withLastImages(job: JobSpec, statuses: readonly TaskStatus[]): JobSpec {
+  if (statuses.every(({ imageName }) => imageName === undefined)) return job
+  const tasks = job.tasks.map((task) => {
+    const image = statuses.find(({ name }) => name === task.name)?.imageName
+    return image && task.docker ? { ...task, docker: { ...task.docker, image } } : task
+  })
+  return { ...job, tasks }
 }
 
 /**

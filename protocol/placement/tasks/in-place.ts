@@ -1,6 +1,5 @@
 /** With `docker.inPlace`, a new image replaces one container, and its allocation goes on. */
 
-import type { TaskStatus } from '../../records/allocation.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { TaskRun } from './task-state.ts'
@@ -10,16 +9,6 @@ export function withImageOf(job: JobSpec, run: TaskRun): TaskRun {
   if (!spec?.docker?.inPlace || spec.docker.image === run.spec?.docker?.image) return run
   // The failures of the old image do not delay the new one.
   return { ...run, spec, retryAt: null, failedAt: [], pullFailures: 0 }
-}
-
-/** An allocation that awaits its rollout keeps the images that it has got since the version that it began with. */
-export function withLastImages(job: JobSpec, statuses: readonly TaskStatus[]): JobSpec {
-  if (statuses.every(({ imageName }) => imageName === undefined)) return job
-  const tasks = job.tasks.map((task) => {
-    const image = statuses.find(({ name }) => name === task.name)?.imageName
-    return image && task.docker ? { ...task, docker: { ...task.docker, image } } : task
-  })
-  return { ...job, tasks }
 }
 
 /** Why the task has to start again with another image. */

@@ -142,7 +142,8 @@ function contentOf(path: string, value: unknown): string[] {
 
 /**
  * Waits until both caches have the content of a new list at every agent, and the versions of a new list at one. Each
- * informer watches one agent, which counts changes without a record by itself. Resolves with whether all versions agree.
+ * informer watches one agent, which counts changes without a record by itself. Resolves with true if all
+ * agents have the same versions.
  */
 export function untilCachesEqual(bed: ServicesBed): Promise<boolean> {
   const check = async (): Promise<boolean> => {

@@ -1,4 +1,4 @@
-/** CloudNativePG runs three instances with synchronous replication. The primary's machine dies while a client writes. */
+/** CloudNativePG runs three instances with synchronous replication. The primary's machine dies during writes. */
 import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -93,7 +93,8 @@ async function untilHealthy(bed: OperatorBed): Promise<Shown> {
 async function queryFrom(bed: OperatorBed, machine: number, service: string): Promise<Query> {
   const { data } = await bed.ask('GET', `${shop}/secrets/db-app`)
   const { spec } = await bed.ask('GET', `${shop}/services/${service}`)
-  const target = `host=${spec.clusterIP} user=app password=${atob(data.password)} connect_timeout=3 tcp_user_timeout=3000`
+  const target = `host=${spec.clusterIP} user=app password=${atob(data.password)}
+    connect_timeout=3 tcp_user_timeout=3000`
   return (statement) => bed.on(machine, 'psql', '-XAtq', target, '-c', statement)
 }
 

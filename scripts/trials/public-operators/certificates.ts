@@ -48,8 +48,9 @@ function startPebble(bed: OperatorBed): string {
   writeFileSync(pem, certificateFor('localhost'))
   writeFileSync(config, JSON.stringify({ pebble }))
   const dns = `${hostOf(0)}:${ports.dns}`
-  const resolver = `pebble-challtestsrv -defaultIPv4=${hostOf(1)} -defaultIPv6= -http01= -https01= -tlsalpn01= -dns01=${dns}`
-  bed.spawnOn(0, resolver.split(' '), { stdio: 'ignore' })
+  const resolver = `pebble-challtestsrv -defaultIPv4=${hostOf(1)}
+    -defaultIPv6= -http01= -https01= -tlsalpn01= -dns01=${dns}`
+  bed.spawnOn(0, resolver.split(/\s+/), { stdio: 'ignore' })
   bed.spawnOn(0, ['env', 'PEBBLE_VA_NOSLEEP=1', 'pebble', '-config', config, '-dnsserver', dns], {
     stdio: 'ignore',
   })
