@@ -114,6 +114,9 @@ export function selectionOf({ resource, namespace, name, query, request }: Call)
     isVisible,
     audience: caller.folders?.join(),
     mayHave,
-    has: ({ object }) => mayHave(namedBy(object)) && byLabels(object) && byFields(asShown(object)),
+    has: ({ object }) =>
+      mayHave(namedBy(object)) &&
+      byLabels(object) &&
+      (!query.get('fieldSelector') || byFields(asShown(object))),
   }
 }
