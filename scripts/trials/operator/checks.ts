@@ -34,14 +34,14 @@ function assertNone(problems: string[]): void {
   if (problems.length > 0) throw new Error(['', ...new Set(problems)].join('\n    '))
 }
 
-/** Compares these fields of each object's metadata. */
-function cacheDifferences(lists: Lists, replicas: Replica[], fields: string[]): string[] {
+/** Compares these lines about each object. */
+function cacheDifferences(
+  lists: Lists,
+  replicas: Replica[],
+  linesOf: (object: Shown) => string[],
+): string[] {
   const lines = (of: Lists): string[] =>
-    kinds.flatMap((kind) =>
-      of[kind].items.map(
-        ({ metadata }) => `${kind}/${fields.map((field) => metadata[field]).join(' ')}`,
-      ),
-    )
+    kinds.flatMap((kind) => of[kind].items.flatMap(linesOf).map((line) => `${kind}/${line}`))
   return replicas.flatMap(({ pod, lists: cached }) =>
     differences(`the cache on ${pod.spec.nodeName}`, lines(cached), lines(lists)),
   )
@@ -108,7 +108,7 @@ async function checkAgent(agent: LocalAgent, sites: Sites, replicas: Replica[]):
   return [
     ...differences(agent.name, state(lists), wantedState(sites)),
     ...differences(`the Lease at ${agent.name}`, [holderIdentity.split('_')[0]], leaders),
-    ...cacheDifferences(lists, replicas, ['name', 'uid']),
+    ...cacheDifferences(lists, replicas, ({ metadata }) => [`${metadata.name} ${metadata.uid}`]),
   ]
 }
 
@@ -135,37 +135,19 @@ export function untilConverged(bed: ServicesBed, sites: Sites): Promise<Replica[
 
 /** One line for each value. Go's types add and drop empty values, and its cache has no `kind`. */
 function contentOf(path: string, value: unknown): string[] {
-  if (!value || /^[^.]+\.(kind|apiVersion|metadata\.resourceVersion)$/.test(path)) return []
+  if (!value || /^[^.]+\.(kind|apiVersion)$/.test(path)) return []
   if (typeof value !== 'object') return [`${path} ${value}`]
   return Object.entries(value).flatMap(([key, inner]) => contentOf(`${path}.${key}`, inner))
 }
 
-/**
- * Waits until both caches have the content of a new list at every agent, and the versions of a new list at one. Each
- * informer watches one agent, which counts changes without a record by itself. Resolves with true if all
- * agents have the same versions.
- */
-export function untilCachesEqual(bed: ServicesBed): Promise<boolean> {
-  const check = async (): Promise<boolean> => {
+/** Waits until both caches equal a new list at every agent, in content and versions. */
+export function untilCachesEqual(bed: ServicesBed): Promise<void> {
+  const check = async (): Promise<void> => {
     const replicas = await readReplicas(bed)
-    const listed = await Promise.all(bed.cluster.agents.map(listAll))
-    let allAgree = true
-    for (const { pod, lists: cached } of replicas)
-      for (const kind of kinds) {
-        const compare = (linesOf: (object: Shown) => string[]): string[][] =>
-          listed.map((lists) =>
-            differences(
-              `the ${kind} cache on ${pod.spec.nodeName}`,
-              cached[kind].items.flatMap(linesOf),
-              lists[kind].items.flatMap(linesOf),
-            ),
-          )
-        assertNone(compare((object) => contentOf(object.metadata.name, object)).flat())
-        const versions = compare(({ metadata }) => [`${metadata.name} ${metadata.resourceVersion}`])
-        if (versions.every((problems) => problems.length > 0)) assertNone(versions.flat())
-        allAgree &&= versions.flat().length === 0
-      }
-    return allAgree
+    for (const lists of await Promise.all(bed.cluster.agents.map(listAll)))
+      assertNone(
+        cacheDifferences(lists, replicas, (object) => contentOf(object.metadata.name, object)),
+      )
   }
   return untilSucceeds(check, 'the caches equal a new list', lastEventsMs)
 }

@@ -40,14 +40,10 @@ async function injectFaults(bed: ServicesBed, names: string[], random: Random): 
     const kept = replicas.filter(({ startedAt }) => before.includes(startedAt)).length
     say(`  converged after ${seconds} s, with ${kept} of 2 caches from before the fault`)
     // A wrong cache fails the trial, but the remaining faults can still run.
-    await untilCachesEqual(bed).then(
-      (allAgree) =>
-        say(`  the caches are right, and the agents' versions ${allAgree ? 'agree' : 'differ'}`),
-      ({ message }: Error) => {
-        unequal.push(i + 1)
-        say(`  FAILED: ${message}`)
-      },
-    )
+    await untilCachesEqual(bed).catch(({ message }: Error) => {
+      unequal.push(i + 1)
+      say(`  FAILED: ${message}`)
+    })
   }
   assert.ok(
     unequal.length === 0,
