@@ -28,6 +28,23 @@ export function interleave({ before, after, turns, ends }: Burst): Moment[] {
   return moments.filter((moment, i) => !isSame(moment, moments[i - 1] ?? before))
 }
 
+/** The kernel reports a write after the file has grown, so the last write may be missing from the turns. */
+export function withUnreportedWrite(
+  burst: Burst,
+  modifiedAt: { readonly [stream in Stream]: number },
+): Burst {
+  const { turns, ends } = burst
+  const last = turns.at(-1)!
+  const other = last === 'stdout' ? 'stderr' : 'stdout'
+  const reported = turns.filter((stream) => stream === other).length
+  const extraLines = ends[other].length - reported
+  const newerByMs = modifiedAt[other] - modifiedAt[last]
+  // File times are coarse. If they are equal, only a pattern of alternating lines is evidence.
+  const continuesPattern = newerByMs === 0 && turns.length > 2 && extraLines === 1
+  const isMissing = reported === 0 || (extraLines > 0 && newerByMs > 0) || continuesPattern
+  return isMissing ? { ...burst, turns: [...turns, other] } : burst
+}
+
 function isSame(a: Moment, b: Moment): boolean {
   return a.stdout === b.stdout && a.stderr === b.stderr
 }

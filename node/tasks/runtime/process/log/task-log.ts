@@ -24,7 +24,7 @@ import { rm, truncate } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { attempt } from '../../../../base/attempt.ts'
 import { nextLine } from './find-lines.ts'
-import { interleave } from './interleave.ts'
+import { interleave, withUnreportedWrite } from './interleave.ts'
 import { type Moment, Moments, type Stream } from './moments.ts'
 import { endOf } from './trim.ts'
 import { WriteWatch } from './watch.ts'
@@ -162,8 +162,8 @@ export class TaskLog {
     const time = Math.max(...written.map((stream) => times[stream]))
     const after = { ...sizes, time }
     if (written.length < 2) return written.map(() => after)
-    const ends = turns.length > 2 && this.#lineEnds(before, after)
-    if (ends) return interleave({ before, after, turns, ends })
+    const ends = turns.length > 0 && this.#lineEnds(before, after)
+    if (ends) return interleave(withUnreportedWrite({ before, after, turns, ends }, times))
     const first = times.stderr < times.stdout ? 'stderr' : 'stdout'
     return [{ ...before, time: times[first], [first]: sizes[first] }, after]
   }

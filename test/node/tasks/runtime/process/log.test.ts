@@ -71,6 +71,36 @@ test(
   }),
 )
 
+// A write sets the file's time, then its size, and is reported last. The writer can be suspended between these steps.
+for (const [step, visible] of [
+  ['time', ''],
+  ['size', 'out2\n'],
+])
+  test(
+    `a write that has only reached the ${step} of its file does not reorder earlier lines`,
+    withLog(async ({ log, write }) => {
+      const { stdout, stderr } = log.paths
+      write('')
+      write('', 'stderr')
+      log.watch()
+      appendFileSync(stdout, 'out1\n')
+      appendFileSync(stderr, 'err1\n')
+      await new Promise<void>((resolve) => {
+        const watcher = watch(stderr, () => {
+          watcher.close()
+          // The log has now received both reports.
+          setImmediate(() => {
+            appendFileSync(stdout, visible)
+            utimesSync(stdout, new Date(), new Date(Date.now() + 1000))
+            log.look()
+            resolve()
+          })
+        })
+      })
+      assert.is(await textIn(log), `out1\nerr1\n${visible}`)
+    }),
+  )
+
 const writes = fc.array(
   fc.record({
     text: fc.constantFrom('\n', 'x\n', 'yy\nz\n', 'ü'.repeat(40_000).concat('\n')),
