@@ -1,4 +1,5 @@
 /** The background work of the Kubernetes API. One controller follows the view, and queues the keys of the others. */
+
 import type { Follower } from '../../../../protocol/contract/changes.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { Controller } from '../../../base/controller/controller.ts'
@@ -9,6 +10,7 @@ import type { Store } from '../store/store.ts'
 import { collector } from './collector.ts'
 import { alignment, claimUpkeep, securityLevels } from './corrections.ts'
 import { mergedSettings } from './merged-settings.ts'
+import { nodeReadiness } from './node-readiness.ts'
 import { controllerOf, type Reconciler, soon } from './reconciler.ts'
 import { restorer } from './restorer.ts'
 import { returnedPods } from './returned-pods.ts'
@@ -23,6 +25,7 @@ export function kubernetesControllers(
   const restoring = restorer(store, gate)
   const all = [
     routing,
+    nodeReadiness,
     returnedPods(store),
     mergedSettings(store, gate),
     securityLevels,

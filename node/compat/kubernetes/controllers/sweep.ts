@@ -1,4 +1,5 @@
 /** Deletes expired events and intents, and the notes and parts that have outlived their objects. */
+
 import { type JobId, type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'
@@ -20,6 +21,7 @@ import type { State } from '../store/state.ts'
 import { possibleStems } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
 import type { Plan } from '../store/submit.ts'
+import { strayReadiness } from './node-readiness.ts'
 import { notedAmong } from './noted-jobs.ts'
 import { commitOrThrow, retryIfNotReady, soon } from './reconciler.ts'
 import { strayRouting } from './routing.ts'
@@ -105,6 +107,7 @@ async function litterOf(store: Store, reading: Reading<State>): Promise<Litter[]
     ...(await strayStatuses(store, reading)).filter(isOld),
     ...ofStopped,
     ...routes,
+    ...strayReadiness(store.state()).filter(isOld),
   ]
 }
 

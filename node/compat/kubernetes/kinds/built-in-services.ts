@@ -1,11 +1,12 @@
 /** The Services `default/kubernetes` and `kube-system/kube-dns`, which each agent serves itself. */
+
 import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { rangeOf } from '../../../../protocol/discovery/address-range.ts'
-import { kinds } from '../../../../protocol/records/kinds.ts'
 import { uidOf } from '../../shared/uid.ts'
 import { withDefaults } from '../objects/defaults.ts'
 import type { ListedAddress } from '../objects/endpoints.ts'
 import { type Fields, keyOf, type Named, timeAt } from '../objects/object.ts'
+import { nodesStamp } from '../store/readiness.ts'
 import { builtInServices } from '../store/service-routing.ts'
 import type { State } from '../store/state.ts'
 import type { Held } from './resource.ts'
@@ -37,7 +38,7 @@ export function builtInService(state: State, named: Named, stored?: Held): Built
     ? { clusterIP: range.api, ports: [apiPort] }
     : { clusterIP: range.resolver, ports: dnsPorts }
   const object = withDefaults({ apiVersion: 'v1', kind: 'Service', metadata, spec })
-  const changed = state.stampOf(kinds.node.key(state.view.self))
+  const changed = nodesStamp(state)
   return { object, written: stored?.written ?? 0, changed, isBuiltIn: true }
 }
 

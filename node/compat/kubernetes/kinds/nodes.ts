@@ -16,6 +16,7 @@ import {
 } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
 import { documentOf } from '../store/documents.ts'
+import { readinessStamp } from '../store/readiness.ts'
 import type { State } from '../store/state.ts'
 import type { Plan } from '../store/submit.ts'
 import { extendedResourcesOf } from '../translate/resources.ts'
@@ -103,7 +104,8 @@ function heldNode(state: State, node: NodeView): HeldNode {
   const { id, body } = node
   const note = state.documents.get(noteOf(node))
   const { metadata: noted = {}, spec = {} }: Fields = note?.content().object ?? {}
-  const changed = state.stampOf(kinds.node.key(id))
+  const described = state.stampOf(kinds.node.key(id))
+  const changed = Math.max(described, readinessStamp(state, id))
   const written = Math.max(
     note?.stamp ?? 0,
     ...[kinds.drain, kinds.labels].map((kind) => state.stampOf(kind.key(id))),
@@ -118,7 +120,7 @@ function heldNode(state: State, node: NodeView): HeldNode {
     ...noted,
     name: body!.name,
     uid: uidOf(id),
-    creationTimestamp: timeOf(changed),
+    creationTimestamp: timeOf(described),
     labels,
   }
   const closed = (node.cordoned || node.draining) && { unschedulable: true }
@@ -148,7 +150,11 @@ function statusOf({ id, state, body }: NodeView, since: string): Fields {
   }
   const why =
     state === 'down' ? { status: 'Unknown', reason: 'NodeStatusUnknown' } : { reason: 'AgentReady' }
-  const message = [`the agent is ${state}`, ...(body!.troubles ?? [])].join('; ')
+  // Each agent has its own suspicions, so they are not shown.
+  const message = [
+    `the agent is ${state === 'suspect' ? 'alive' : state}`,
+    ...(body!.troubles ?? []),
+  ].join('; ')
   return {
     ...{ capacity, allocatable: capacity },
     conditions: [condition('Ready', true, since, { ...why, message, lastHeartbeatTime: since })],

@@ -1,7 +1,7 @@
 /** Pods: the allocations of all jobs, and the jobs that were written as a Pod. */
 
 import type { Millis } from '../../../../protocol/base/id.ts'
-import { stampAt } from '../../../../protocol/base/id.ts'
+import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
 import { isEqual } from '../../shared/json.ts'
 import { uidOf } from '../../shared/uid.ts'
 import {
@@ -31,6 +31,7 @@ import {
 import { hashOf } from '../store/marks.ts'
 import { initialLabels, templateOfPod } from '../store/pod-labels.ts'
 import { routeDeletedPod, routePod } from '../store/pod-routing.ts'
+import { readinessStamp } from '../store/readiness.ts'
 import type { State } from '../store/state.ts'
 import { possibleStems } from '../store/stems.ts'
 import { type Plan, planWorkload } from '../store/submit.ts'
@@ -97,8 +98,12 @@ export function justEnded(state: State, namespace: string, name: string): HeldPo
 }
 
 function heldPod(state: State, instance: Instance): HeldPod {
-  const { written, changed } = instance
-  return { instance, object: podOf(state, instance), written, changed }
+  const changed = stampOfPod(state, instance)
+  return { instance, object: podOf(state, instance), written: instance.written, changed }
+}
+
+export function stampOfPod(state: State, { allocation, changed }: Instance): Stamp {
+  return Math.max(changed, allocation ? readinessStamp(state, allocation.member) : 0)
 }
 
 export function nodeNameOf(state: State, member: string): string {
@@ -252,7 +257,14 @@ function statusesIn({ containerStatuses = [] }: Fields): Fields[] {
 }
 
 function readinessOf({ spec, status }: KubeObject): string {
-  return `${statusesIn(status).filter(({ ready }) => ready).length}/${spec.containers.length}`
+  const initial: Fields[] = spec.initContainers ?? []
+  const isSidecar = (_: Fields, i: number): boolean => initial[i]?.restartPolicy === 'Always'
+  const statuses = [
+    ...statusesIn(status),
+    ...(status.initContainerStatuses ?? []).filter(isSidecar),
+  ]
+  const total = spec.containers.length + initial.filter(isSidecar).length
+  return `${statuses.filter(({ ready }) => ready).length}/${total}`
 }
 
 /** What `kubectl get pods` prints as the status. */

@@ -1,16 +1,19 @@
 /** Where the pods that a Service selects are reached: at their own addresses, or else at those of their nodes. */
+
 import type { Stamp } from '../../../../protocol/base/id.ts'
 import { type EndpointView, writtenTag } from '../../../../protocol/contract/service.ts'
 import { instanceOf } from '../../../../protocol/network-policy/read-workload.ts'
+import { byService } from '../../../../protocol/views/service.ts'
 import { uidOf } from '../../shared/uid.ts'
 import type { ListedAddress } from '../objects/endpoints.ts'
 import { type Fields, type KubeObject, namedBy } from '../objects/object.ts'
 import { podOfAllocation } from '../store/instances.ts'
+import { allocationsStamp, nodesStamp } from '../store/readiness.ts'
 import { hasSelector } from '../store/service-routing.ts'
 import type { State } from '../store/state.ts'
 import { nativeNameOf } from '../translate/names.ts'
 import { builtInEndpoints } from './built-in-services.ts'
-import { nodeNameOf } from './pods.ts'
+import { nodeNameOf, stampOfPod } from './pods.ts'
 import type { Held } from './resource.ts'
 
 /** One address of a Service, with the ports that it has there. */
@@ -34,17 +37,24 @@ export function selectedBy(state: State, service: Held): Selected | undefined {
       isReady: true,
       about: {},
     }))
-    return { targets, changed: service.changed ?? 0 }
+    return { targets, changed: nodesStamp(state) }
   }
   const isOfJob = 'offeredBy' in service
   if (object.spec.type === 'ExternalName' || !(isOfJob || hasSelector(object))) return undefined
-  const endpoints = (state.view.service(nativeNameOf(namedBy(object)))?.endpoints ?? []).filter(
+  const name = nativeNameOf(namedBy(object))
+  const endpoints = (state.view.service(name)?.endpoints ?? []).filter(
     ({ tags }) => !tags.includes(writtenTag),
   )
   const targets = [...Map.groupBy(endpoints, ({ allocation }) => allocation).values()].flatMap(
     (ofPod) => targetOf(state, object, ofPod) ?? [],
   )
-  return { targets, changed: Math.max(0, ...targets.map(({ changed }) => changed)) }
+  // The pods that have left the Service count too.
+  const ofJobs = state.view
+    .index(byService)
+    .idsWith(name)
+    .map((job) => allocationsStamp(state, job))
+  const stamps = [...ofJobs, ...targets.map(({ changed }) => changed)]
+  return { targets, changed: stamps.reduce((a, b) => Math.max(a, b), 0) }
 }
 
 /** The endpoints are those of one allocation. */
@@ -55,7 +65,8 @@ function targetOf(
 ): (Target & { readonly changed: Stamp }) | undefined {
   const pod = podOfAllocation(state, atNode[0]!.allocation)
   if (pod === undefined) return undefined
-  const { namespace, name, uid, changed } = pod
+  const { namespace, name, uid } = pod
+  const changed = stampOfPod(state, pod)
   const endpoints = atOwnAddress(state, atNode) ?? atNode
   const { host: ip, healthy: isReady, member } = endpoints[0]!
   const about = {

@@ -12,8 +12,9 @@ import {
   without,
 } from '../objects/object.ts'
 import { forbidden } from '../objects/refusals.ts'
-import { allocationsOf, type Instance, instancesOf, isOver } from '../store/instances.ts'
+import { type Instance, instancesOf } from '../store/instances.ts'
 import { hashOf } from '../store/marks.ts'
+import { allocationsStamp } from '../store/readiness.ts'
 import type { Recent } from '../store/recent.ts'
 import { namespaceOf, type Scope, type State } from '../store/state.ts'
 import { jobStems, type Stems } from '../store/stems.ts'
@@ -74,12 +75,10 @@ export function heldWorkload(state: State, workload: Workload, status: Fields): 
   const findings = [kinds.proven, kinds.outcomes, kinds.runs, kinds.scale].map((kind) =>
     state.stampOf(kind.key(job.id)),
   )
-  // The end of an allocation changes the status too, although it is no pod any more.
-  const ended = allocationsOf(state, job.id)
-    .filter((allocation) => isOver({ allocation }))
-    .map(({ member, body }) => state.stampOf(kinds.allocation.key(member, body.id)))
   const present = instancesOf(state, workload).map((each) => each.changed)
-  const changed = [...findings, ...ended, ...present].reduce((a, b) => Math.max(a, b))
+  const changed = [...findings, allocationsStamp(state, job.id), ...present].reduce((a, b) =>
+    Math.max(a, b),
+  )
   const relabelled = workload.content?.relabelled
   return { workload, written, changed, relabelled, object: { ...object, status } }
 }

@@ -1,4 +1,5 @@
 /** Tells watches which stems may have other objects since the last look. */
+
 import type { AllocationId, JobId } from '../../../../protocol/base/id.ts'
 import type { Changes, Follower } from '../../../../protocol/contract/changes.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'
@@ -10,6 +11,7 @@ import type { Reading } from '../../shared/reading.ts'
 import type { Resource } from '../kinds/resource.ts'
 import type { Named } from '../objects/object.ts'
 import { notePlurals, parseDocumentName, statusPluralOf } from '../store/documents.ts'
+import { readinessPrefix } from '../store/readiness.ts'
 import { lastPartOf, namespaceOf, type State } from '../store/state.ts'
 import { parseKey, possibleStems, stemOfJob } from '../store/stems.ts'
 import type { Store } from '../store/store.ts'
@@ -75,7 +77,10 @@ async function jobsIn({ keys, jobs, members }: Changes, reading: Reading<State>)
     if (kind?.prefix === kinds.spec.prefix) return [kind.idsOf(key)[0]!]
     return documentIn(key).filter(belongsToJob)
   })
-  const hosted = await reading.flatMap(members, (member, { partial }) =>
+  const recorded = await reading.flatMap(keys, (key) =>
+    documentIn(key).flatMap((name) => subjectOf(name, readinessPrefix) ?? []),
+  )
+  const hosted = await reading.flatMap([...members, ...recorded], (member, { partial }) =>
     partial.view.allocations({ member }).map(({ body }) => body.job),
   )
   return [...jobs, ...written, ...hosted].map(jobOfRun)

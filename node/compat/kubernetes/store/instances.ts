@@ -104,7 +104,11 @@ function unreachableOf(state: State, owner: Workload): Instance[] {
     const next = bySlot.get(slot)!.find(({ body }) => body.createdStamp > createdStamp)
     if (next !== undefined && nameOf(pod.job, next.body).name === pod.name) return []
     const isSurplus = spec.type !== 'system' && slot >= count
-    return [{ ...pod, isGivenUp: next !== undefined || isSurplus || lastState === 'stopping' }]
+    const scaled = isSurplus ? state.stampOfJob(id) : 0
+    const changed = Math.max(pod.changed, next?.body.createdStamp ?? 0, scaled)
+    return [
+      { ...pod, changed, isGivenUp: next !== undefined || isSurplus || lastState === 'stopping' },
+    ]
   })
 }
 

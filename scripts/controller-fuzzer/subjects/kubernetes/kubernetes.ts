@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Backend } from '../../../../node/api/backend.ts'
 import { isNotReady } from '../../../../node/cluster/checked-view.ts'
 import { kubernetesControllers } from '../../../../node/compat/kubernetes/controllers/controllers.ts'
+import { unrecordedReadiness } from '../../../../node/compat/kubernetes/controllers/node-readiness.ts'
 import {
   planDeletion,
   planWrite,
@@ -134,6 +135,10 @@ export class Kubernetes implements Subject {
     const isYoung = Math.max(this.#latest, state.now) < this.#beganAt + dayMs
     const copies = gate.log.entries().filter((entry) => gate.log.copyOf(entry) !== undefined)
     yield* this.#ledger.findings(state, this.#world.destroyed, isYoung ? copies : undefined)
+    if (!state.view.minority() && !state.olderNode('hasNeighbours'))
+      for (const { id } of state.view.nodeBriefs())
+        if (unrecordedReadiness(state, id))
+          yield ['progress', `the readiness of ${id} is not recorded`]
     for (const name of state.documents.incomplete()) yield ['S14 parts', `${name} lacks a part`]
     for (const [name, object] of objectsIn(state)) {
       if (object.kind === 'Deployment' && alignmentOf(state, name)?.steps?.length)

@@ -1,0 +1,98 @@
+/** A client may change to an agent that has never shown an object. That agent has only the records for its version. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { currentResources } from '../../../../node/compat/kubernetes/kinds/resources.ts'
+import { versionOf } from '../../../../node/compat/kubernetes/server/read.ts'
+import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
+import { TestBackend } from '../../api/backend.ts'
+import { memberNamed } from '../../api/cluster.ts'
+import { service, World, workload } from './world.ts'
+
+const test = suite('versions across agents')
+const ofWorkload = ['Pod', 'Deployment', 'ReplicaSet', 'StatefulSet', 'Endpoints', 'EndpointSlice']
+const watched = [
+  ...ofWorkload.map((kind) => [kind, 'shop', 'db']),
+  ['Node', '', 'n3'],
+  ['Service', 'default', 'kubernetes'],
+  ['Endpoints', 'default', 'kubernetes'],
+]
+
+function objectsAt(world, node) {
+  const state = new Store(new TestBackend(world.cluster, node), []).state()
+  return watched.flatMap(([kind, namespace, name]) =>
+    currentResources.find((each) => each.kind === kind).objectsAt(state, { namespace, name }),
+  )
+}
+
+function withThreeNodes(kind, run) {
+  return World.run(async (world) => {
+    const { cluster } = world
+    for (const name of ['n2', 'n3']) cluster.start(name)
+    for (const name of ['n1', 'n2', 'n3'])
+      cluster.changeNode(name, {
+        runtimes: ['process', 'docker'],
+        hasNeighbours: true,
+        apiPort: 443,
+      })
+    const seen = new Map()
+    const look = async (step) => {
+      await world.tend()
+      for (const held of ['n1', 'n2'].flatMap((node) => objectsAt(world, node))) {
+        const { kind, metadata } = held.object
+        const key = `${kind} ${metadata.name} ${metadata.uid}`
+        const before = seen.get(key) ?? held
+        assert.ok(versionOf(held) >= versionOf(before), `${step}: ${key} has a lower version`)
+        if (versionOf(held) === versionOf(before))
+          assert.equal(held.object, before.object, `${step}: ${key} changed within one version`)
+        seen.set(key, held)
+      }
+    }
+    await world.put('shop', workload(kind, 'db', { app: 'db' }, 3))
+    await world.put('shop', service('db', { app: 'db' }))
+    await look('created')
+    await run(world, look)
+  })
+}
+
+function setReachable({ cluster }, isReachable) {
+  const { network } = cluster.agents
+  if (isReachable) network.healAll()
+  else network.partition(['n1', 'n2'].map(memberNamed), [memberNamed('n3')])
+  const wanted = isReachable ? 'alive' : 'down'
+  const agrees = (node) => cluster.view(node).memberState(memberNamed('n3')) === wanted
+  cluster.until(() => ['n1', 'n2'].every(agrees), `n3 is ${wanted}`)
+}
+
+for (const kind of ['Deployment', 'StatefulSet']) {
+  test(`${kind}: the failure and the return of a node raise the versions`, () =>
+    withThreeNodes(kind, async (world, look) => {
+      for (const isReachable of [false, true, false, true]) {
+        setReachable(world, isReachable)
+        await look(`reachable: ${isReachable}`)
+        world.cluster.agents.advance(60_000)
+        await look(`a minute after reachable: ${isReachable}`)
+      }
+    }))
+
+  test(`${kind}: scaling raises the versions`, () =>
+    withThreeNodes(kind, async (world, look) => {
+      for (const replicas of [4, 2, 0, 1]) {
+        await world.put('shop', workload(kind, 'db', { app: 'db' }, replicas))
+        world.cluster.agents.advance(30_000)
+        await look(`${replicas} replicas`)
+      }
+    }))
+}
+
+test('the Ready condition of a Node says when it failed', () =>
+  withThreeNodes('Deployment', async (world) => {
+    world.cluster.agents.advance(60_000)
+    const failedAt = world.cluster.view().time()
+    setReachable(world, false)
+    await world.tend()
+    const [ready] = (await world.ask('GET', '/api/v1/nodes/n3')).json.status.conditions
+    assert.is(ready.status, 'Unknown')
+    assert.ok(Date.parse(ready.lastTransitionTime) > failedAt - 1000)
+  }))
+
+test.run()
