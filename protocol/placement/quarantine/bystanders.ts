@@ -18,6 +18,7 @@ export class Bystanders {
   /** The latest deaths and restarts that this member has seen, the oldest first. */
   readonly #deaths = new SparseMap<MemberId, Millis>()
   readonly #restarts = new SparseMap<MemberId, Millis>()
+  readonly #lateLosses = new SparseMap<MemberId, Millis>()
 
   constructor(context: PlacementContext) {
     this.#context = context
@@ -34,9 +35,16 @@ export class Bystanders {
     if (state === 'alive' && incarnation > 1 && wasHere) remember(this.#restarts, member, now)
   }
 
-  /** When the member was last seen to go down. */
+  /** A member behind a network partition can start an instance after its death. That is lost once it becomes known. */
+  onInstanceOfDead(member: MemberId, began: Millis, now: Millis): void {
+    if (began >= (this.deathOf(member) ?? Number.POSITIVE_INFINITY))
+      remember(this.#lateLosses, member, now)
+  }
+
+  /** When the member was last seen to go down, or to be down with a newer instance. */
   deathOf(member: MemberId): Millis | undefined {
-    return this.#deaths.get(member)
+    const death = this.#deaths.get(member)
+    return death === undefined ? undefined : Math.max(death, this.#lateLosses.get(member) ?? death)
   }
 
   /** Whether others failed together with these. After a power cut of all, only their restarts were seen. */

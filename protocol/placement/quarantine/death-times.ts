@@ -20,7 +20,7 @@ export class DeathTimes {
 
   /** The member's last death after `from` and up to `to`, in this member's time. Infinite if none is known. */
   between(job: JobId, member: MemberId, from: Millis, to: Millis): Millis {
-    const recorded = this.#recorded(job)
+    const recorded = this.#recorded(job).filter(({ at }) => this.#context.toNow(at) > from)
     const times = [...recorded, ...this.#unrecorded(member, recorded)]
       .filter((death) => death.member === member)
       .map(({ at }) => this.#context.toNow(at))

@@ -231,6 +231,11 @@ export class Quarantines {
     const isGone = !this.#isAlive(placed.member) || this.#lostHere.has(id)
     const isMissing = isGone && this.#wasOnTrial(placed, now)
     if (!isMissing && nodeLosses === undefined) return this.#drop(job, id)
+    const { context } = this.#init
+    if (isMissing && context.stateOf(placed.member) === 'down') {
+      const began = nodeLosses?.at(-1) ?? firstStartOf(placed.body)
+      this.bystanders.onInstanceOfDead(placed.member, context.toNow(millisOf(began)), now)
+    }
     const suspects = this.#suspects.get(job) ?? new Map<AllocationId, Millis>()
     this.#suspects.set(job, suspects.set(id, now))
     this.#changed.add(job)
