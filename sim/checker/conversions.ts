@@ -20,16 +20,22 @@ interface Instance {
 export class ConversionChecker implements TaskWatcher {
   readonly #violations: string[]
   readonly #bySlot = new Map<string, Instance[]>()
+  /** By leased allocation: the versions that had been replaced when its last start was requested. */
+  readonly #replaced = new Map<AllocationId, readonly string[]>()
 
   constructor(violations: string[]) {
     this.#violations = violations
+  }
+
+  onStartAsked(machine: Machine, { allocation, job, guardedUntil }: BegunTask): void {
+    if (guardedUntil !== undefined) this.#replaced.set(allocation, replacedVersions(machine, job))
   }
 
   onBegun(machine: Machine, { allocation, job, slot, guardedUntil }: BegunTask): void {
     if (!machine.isUp) return
     const isGuarded = guardedUntil !== undefined
     const newest = machine.core.view().job(job)?.version
-    const versions = isGuarded ? replacedVersions(machine, job) : newest ? [newest] : []
+    const versions = isGuarded ? this.#replaced.get(allocation)! : newest ? [newest] : []
     const key = `${job} ${slot}`
     const others = (this.#bySlot.get(key) ?? []).filter(isRunning)
     this.#bySlot.set(key, [...others, { machine, allocation, isGuarded, versions }])

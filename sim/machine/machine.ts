@@ -384,6 +384,8 @@ export class Machine implements Agent, AgentMachine {
     for (const effect of effects) {
       const message = ownMessageOf(effect)
       countWork(this.#simulator.metrics.work, effect, message)
+      if (effect.type === 'start-task')
+        for (const watcher of this.#simulator.taskWatchers) watcher.onStartAsked?.(this, effect)
       if (effect.type === 'start-task' && harmOf(effect.task))
         this.#simulator.harmListener?.onAsked(this, effect)
       else if (message?.type === 'stop-request')

@@ -6,6 +6,8 @@ import { isStrict } from '../job/strict.ts'
 import type { Lease, Leases } from '../strict/leases.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 
+const reviewMs = 1000
+
 /** To be called before the allocation goes on. Returns undefined if its slot is not strict. */
 export function reviewLease(
   leases: Leases,
@@ -19,7 +21,18 @@ export function reviewLease(
   if (lease.type === 'held') runner.hold(now)
   else if (lease.type === 'waiting') runner.hold(now + 1, noLease(lease.because))
   else runner.stop({ state: 'complete', reason: noLease(lease.because) }, now)
+  if (leases.forbidsStarts(runner.body)) endBeforeNextStart(runner, now)
   return lease
+}
+
+/** Its replacement waits until no instance without a lease can run. */
+function endBeforeNextStart(runner: AllocationRunner, now: Millis): void {
+  const reason = noLease('the job has become a singleton again, which needs a new lease')
+  const isDue = runner.body.tasks.some(
+    ({ role, state }) => role !== 'last' && (state === 'pending' || state === 'backing-off'),
+  )
+  if (isDue) runner.stop({ state: 'complete', reason }, now)
+  else runner.hold(now + reviewMs, reason)
 }
 
 /** To be called once the record of the allocation is written. Returns when to look at the lease again. */

@@ -4,8 +4,10 @@
  * promise of every member that may know an earlier version. A newcomer is never told of members that are absent, so a
  * member that misses one gives no promise itself.
  */
-import type { MemberId } from '../../base/id.ts'
+
+import type { JobId, MemberId, Stamp } from '../../base/id.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import type { JobBody } from '../../records/job/job.ts'
 import { kinds } from '../../records/kinds.ts'
 import { isCurrent, type Job, jobVersion } from '../job/job.ts'
 import { isStrict } from '../job/strict.ts'
@@ -81,16 +83,32 @@ export function waitsForMember(member: MemberId, { context, inventory }: Convers
 
 export const forgetHint = 'if a node is permanently lost, run `starling nodes forget NODE`'
 
+/**
+ * Whether the job has become strict again since the allocation was admitted. Its promises say nothing about the
+ * instances of the version in between.
+ */
+export function predatesConversion(body: AllocationBody, facts: ConversionFacts): boolean {
+  if (body.createdStamp > (facts.inventory.job(body.job)?.stamp ?? 0)) return false
+  const versions = versionsOf(body.job, facts)
+  const plain = versions.find(({ spec }) => !isStrict(spec))
+  if (plain === undefined || plain === versions[0]) return false
+  return plain.stamp > body.createdStamp && isUnconverted(body, facts)
+}
+
+/** The newest comes first. */
+function versionsOf(job: JobId, { context }: ConversionFacts): (JobBody & { stamp: Stamp })[] {
+  return [...(context.versions?.(kinds.spec.key(job)) ?? [])].flatMap(({ body, stamp }) => {
+    const version = kinds.spec.read(body)
+    return version === undefined ? [] : { ...version, stamp }
+  })
+}
+
 /** Whether the job has had a version without leases, and no strict instance has run in the slot since. */
-function isUnconverted({ job, slot }: Slot, { context, inventory }: ConversionFacts): boolean {
+function isUnconverted({ job, slot }: Slot, facts: ConversionFacts): boolean {
+  const { context, inventory } = facts
   const proven = context.read(kinds.proven.key(job))
   const provenBody = kinds.proven.read(proven?.body ?? null)
-  const versions = [...(context.versions?.(kinds.spec.key(job)) ?? [])].flatMap(
-    ({ body, stamp }) => {
-      const version = kinds.spec.read(body)
-      return version === undefined ? [] : { ...version, stamp }
-    },
-  )
+  const versions = versionsOf(job, facts)
   if (provenBody !== undefined) versions.push({ ...provenBody, stamp: proven!.stamp })
   const plain = versions.find(({ spec }) => !isStrict(spec))
   if (plain === undefined) return false

@@ -19,7 +19,13 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { BeginResponse } from '../state/message.ts'
 import type { Answers } from './answers.ts'
-import { forgetHint, isOvertaken, membersToAsk, waitsForMember } from './conversion.ts'
+import {
+  forgetHint,
+  isOvertaken,
+  membersToAsk,
+  predatesConversion,
+  waitsForMember,
+} from './conversion.ts'
 import type { Founders } from './founders.ts'
 import type { OldDisk } from './old-disk.ts'
 import type { Promises } from './promises.ts'
@@ -104,6 +110,11 @@ export class Leases {
   /** Whether an allocation of a version that is not strict needs a lease all the same. */
   isRequired(body: AllocationBody): boolean {
     return body.state === 'pending' && isOvertaken(body, this.#init)
+  }
+
+  /** Whether the lease covers only the tasks that run already. */
+  forbidsStarts(body: AllocationBody): boolean {
+    return body.state !== 'pending' && predatesConversion(body, this.#init)
   }
 
   /** What the allocation's record has to say about the voters, so that they can fence its lease (acceptor.ts). */
