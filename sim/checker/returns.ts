@@ -40,7 +40,8 @@ export class ReturnChecker implements TaskWatcher {
     if (body === undefined || reason?.code !== 'duplicate' || !reason.allocation) return
     const own = this.#starts.get(allocation)
     const other = this.#starts.get(reason.allocation)
-    if (own === undefined || !other?.isRevival || other.atUs < own.atUs + marginUs) return
+    // One that has not run since its own node returned is no healthy replacement.
+    if (own?.life !== life || !other?.isRevival || other.atUs < own.atUs + marginUs) return
     const winner = view.allocation(reason.allocation)?.body
     if (winner === undefined || winner.createdStamp > body.createdStamp) return
     // These are better reasons to prefer the other instance.
