@@ -152,6 +152,8 @@ export interface AllocationBody {
   readonly tries?: number
   /** When its member found that the machine had gone down while it was unproven. Removed once it has proved itself. */
   readonly nodeLosses?: readonly Stamp[]
+  /** An unproven instance of the same version, which its member knew to be lost before it started this one. */
+  readonly followsLoss?: AllocationId
   /** When it was last started again after it had died while its agent was away. Older agents do not write this. */
   readonly revivedStamp?: Stamp
   /** Set while a planned stop waits for the task's `handoff` command. */
@@ -352,6 +354,7 @@ const allocationFields: Schema<AllocationBody> = object(
     revivedStamp: optional(natural),
     handoff: optional(handoffSchema),
     nodeLosses: optional(list(natural, nodeLossesMax)),
+    followsLoss: optional(text({ min: 1, max: limits.allocationIdLength })),
   },
   open,
 )

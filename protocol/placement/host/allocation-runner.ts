@@ -7,7 +7,13 @@
  */
 
 import { earliest } from '../../base/deadline.ts'
-import { type EffectId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
+import {
+  type AllocationId,
+  type EffectId,
+  type Millis,
+  millisOf,
+  type Stamp,
+} from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import { isSameContent, type Value } from '../../base/value.ts'
 import type { GivenValues } from '../../contract/effect.ts'
@@ -206,6 +212,11 @@ export class AllocationRunner implements Owner {
     if (!isOnTrial(this.#body, millisOf(stamp))) return false
     this.#change({ nodeLosses: withNodeLoss(this.#body, stamp), tasks: this.#tasks.statuses })
     return true
+  }
+
+  noteEarlierLoss(followsLoss: AllocationId | undefined): void {
+    if (followsLoss !== undefined && followsLoss !== this.#body.followsLoss)
+      this.#change({ followsLoss })
   }
 
   /** To be called when the agent is back. Others may have replaced a service whose tasks are down. */

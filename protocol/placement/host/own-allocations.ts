@@ -389,6 +389,8 @@ export class OwnAllocations {
     const job = runner.mayRun ? undefined : inventory.job(runner.body.job)
     const reason = job && reasonToHold(job, runner.body, quarantines, now)
     if (reason !== undefined) runner.holdAtLeast(now + reviewMs, reason)
+    if (job !== undefined && runner.body.state === 'pending' && countsNodeLoss(job, runner.body))
+      runner.noteEarlierLoss(quarantines.lastLossOf(job, now))
   }
 
   /**

@@ -3,13 +3,23 @@
  * record while the node is down. The node confirms it after its reboot (`nodeLosses` in the record). If the node
  * returns and the instance still runs, there was no loss.
  */
-import { type MemberId, type Millis, millisOf, type Stamp, stampAt } from '../../base/id.ts'
+import {
+  type AllocationId,
+  type MemberId,
+  type Millis,
+  millisOf,
+  type Stamp,
+  stampAt,
+} from '../../base/id.ts'
 import type { ObservedTask } from '../../contract/event.ts'
 import { type AllocationBody, isLive, isProven, nodeLossesMax } from '../../records/allocation.ts'
 
 export interface Loss {
   readonly member: MemberId
   readonly slot: string
+  readonly allocation: AllocationId
+  /** This order needs no clock, and outlasts the memory of those who saw the death. */
+  readonly follows: AllocationId | undefined
   /** When the instance was started, or started again after a reboot. */
   readonly began: Stamp
   /** When the loss was noticed, in this member's time. */
@@ -81,14 +91,16 @@ export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis
   let endsAt = Number.NEGATIVE_INFINITY
   const slots = new Set<string>()
   const noticedAt = new Map<MemberId, Millis>()
+  const waveOf = new Map<AllocationId, number>()
   for (const loss of losses.toSorted((a, b) => a.began - b.began)) {
     // A node that had several instances has failed once.
     const before = noticedAt.get(loss.member) ?? Number.NEGATIVE_INFINITY
     if (Math.abs(loss.noticedAt - before) < marginMs) continue
     noticedAt.set(loss.member, loss.noticedAt)
     const began = toNow(millisOf(loss.began))
+    const followsWave = loss.follows !== undefined && waveOf.get(loss.follows) === waves.length
     // The next instance of a slot has replaced the one before, even if nobody knows when that was lost.
-    if (began > endsAt || slots.has(loss.slot)) {
+    if (began > endsAt || slots.has(loss.slot) || followsWave) {
       slots.clear()
       waves.push([])
       endsAt = Number.POSITIVE_INFINITY
@@ -96,6 +108,7 @@ export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis
     endsAt = Math.min(endsAt, Math.max(loss.lostBy - marginMs, began + sameWaveMs))
     if (loss.evidence === 'confirmed') endsAt = Math.min(endsAt, loss.noticedAt)
     slots.add(loss.slot)
+    waveOf.set(loss.allocation, waves.length)
     waves.at(-1)!.push(loss)
   }
   return waves

@@ -170,6 +170,12 @@ export class Quarantines {
     return standing.type === 'quarantined' ? standing : undefined
   }
 
+  /** The instance whose loss has put the job on probation. Batches are left out, because every outage hits many. */
+  lastLossOf(job: Job, now: Millis): AllocationId | undefined {
+    const standing = job.spec.type === 'batch' ? clear : this.standingOf(job.id, now)
+    return standing.type === 'probation' ? standing.lastLoss : undefined
+  }
+
   /** Returns the quarantine unless its delay is over. */
   blocking(id: JobId, now: Millis): Quarantine | undefined {
     return blockingOf(this.standingOf(id, now), now)
@@ -277,7 +283,16 @@ export class Quarantines {
       const from = this.#init.context.toNow(millisOf(began))
       const diedAt = this.#deathTimes.between(jobOfRun(body.job), member, from, noticedAt)
       const lostBy = Math.min(noticedAt, replacedAt, diedAt)
-      return { member, slot, began, noticedAt, lostBy, evidence }
+      return {
+        member,
+        slot,
+        allocation: body.id,
+        follows: body.followsLoss,
+        began,
+        noticedAt,
+        lostBy,
+        evidence,
+      }
     }
     const losses = nodeLosses.map((stamp, i) => {
       const rebootedAt = this.#init.context.toNow(millisOf(stamp))

@@ -2,7 +2,13 @@
  * Judges a version by the nodes that were lost with its unproven instances. The first loss puts it on probation, and
  * the second reverts or quarantines it. docs/guides/rolling-updates.md has the reasons.
  */
-import { type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
+import {
+  type AllocationId,
+  type MemberId,
+  type Millis,
+  millisOf,
+  type Stamp,
+} from '../../base/id.ts'
 import { isLive, isProven } from '../../records/allocation.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
 import type { ReasonWith } from '../../records/reasons.ts'
@@ -33,7 +39,11 @@ export interface Quarantine {
 
 export type Standing =
   | { readonly type: 'clear' }
-  | { readonly type: 'probation'; readonly members: readonly MemberId[] }
+  | {
+      readonly type: 'probation'
+      readonly members: readonly MemberId[]
+      readonly lastLoss: AllocationId | undefined
+    }
   | ({ readonly type: 'quarantined' } & Quarantine)
 
 export interface Evidence {
@@ -94,7 +104,8 @@ export function judge(evidence: Evidence): Standing {
   const waves = wavesOf(isSerious ? evidence.losses : unexcused(evidence), toNow)
   const losses = waves.flat()
   const members = [...new Set(losses.map(({ member }) => member))]
-  const probation: Standing = { type: 'probation', members }
+  const lastLoss = losses.findLast((loss) => loss.evidence !== 'suspected')?.allocation
+  const probation: Standing = { type: 'probation', members, lastLoss }
   if (losses.length < lossesMax) return losses.length === 0 ? clear : probation
   // One outage counts once, however many instances it has hit.
   if (waves.length === 1 && evidence.hasBystanders(losses)) return probation
