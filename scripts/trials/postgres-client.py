@@ -14,7 +14,7 @@ from services import endpoints_of
 
 ended = threading.Event()
 CHECKS = "CHECKS_CONNECTION" in os.environ
-TABLE = "checked" if CHECKS else "trial"
+TABLE = os.environ.get("TABLE", "trial")
 
 
 def connect():

@@ -1,4 +1,5 @@
 /** What happens to the cluster during the trial of the packages for data. */
+
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,6 +7,7 @@ import { type LocalAgent, until } from '../../cluster/cluster.ts'
 import { frugalJava } from '../../cluster/frugal-java.ts'
 import { processesWithin } from '../../cluster/task-processes.ts'
 import { type AllocationShape, runningOf } from '../../testbed/client/shapes.ts'
+import type { Client } from '../client.ts'
 import { type Bed, eventually, mounts, patience, type System } from './bed.ts'
 
 async function list<T>({ first }: Bed, what: string): Promise<T[]> {
@@ -90,4 +92,9 @@ export async function uninstall(bed: Bed, names: readonly string[]): Promise<voi
   await until(() => bed.cluster.agents.every(isIdle), 'no process is left', 60_000)
   assert.deepEqual(await volumes(), before)
   for (const { name } of bed.cluster.running) assert.ok(!existsSync(join(mounts, name)))
+}
+
+export async function writesAgain(client: Client): Promise<void> {
+  const { confirmed } = client
+  await eventually(() => client.confirmed > confirmed + 5, 'the client writes')
 }

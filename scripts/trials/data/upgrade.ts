@@ -10,7 +10,8 @@ import { outputOf } from '../../testbed/exec.ts'
 import { Client } from '../client.ts'
 import { step } from '../compose/bed.ts'
 import { type Bed, eventually } from './bed.ts'
-import { kill } from './steps.ts'
+import { partitionPrimary, type StartClient } from './partitioned-primary.ts'
+import { kill, writesAgain } from './steps.ts'
 import { type UpgradedService, upgradedServices } from './upgraded-services.ts'
 import { addMachineIn, installWith, withZonedBed } from './zoned-bed.ts'
 
@@ -31,17 +32,17 @@ export async function tryDataUpgrade(name: keyof typeof upgradedServices): Promi
     )
     const env = ['PAUSE=0.1', `TIMEOUT=${timeoutSeconds}`, `STARLING_TOKEN=${bed.first.token}`]
     const command = await service.client?.(bed)
-    const startClient = (...more: string[]): Client =>
+    const startClient: StartClient = (machine, ...more) =>
       new Client(bed.cluster.directory, {
         name,
         library,
         password,
-        apis: [bed.first.api],
-        wrap: bed.commandOn(0, ['env', ...env, ...more]),
+        apis: [bed.cluster.agents[machine]!.api],
+        wrap: bed.commandOn(machine, ['env', ...env, ...more]),
         command,
       })
-    const pooled = endsSessions ? startClient('CHECKS_CONNECTION=1') : undefined
-    const client = startClient()
+    const pooled = endsSessions ? startClient(0, 'CHECKS_CONNECTION=1', 'TABLE=checked') : undefined
+    const client = startClient(0)
     try {
       await writesAgain(client)
       if (options.auth)
@@ -55,6 +56,10 @@ export async function tryDataUpgrade(name: keyof typeof upgradedServices): Promi
       if (pooled) await requireNoFailure(pooled)
       await step('the service reports the new version', () => service.checkUpgraded(bed))
       await loseMachine(bed, name, service, client)
+      if (name === 'postgres')
+        await step('a network partition isolates the primary', () =>
+          partitionPrimary(bed, startClient),
+        )
       const account = await client.finish()
       process.stdout.write(`${JSON.stringify(account)}\n`)
       return account.lost === 0 && !account.unread && failed <= (endsSessions ? 1 : 0)
@@ -113,11 +118,6 @@ async function requireDrainToWait(bed: Bed): Promise<void> {
   for (const { id, stage } of after) process.stdout.write(`     ${id}: ${stage}\n`)
   assert.equal(after.length, 1)
   await bed.say('uncordon n2')
-}
-
-async function writesAgain(client: Client): Promise<void> {
-  const { confirmed } = client
-  await eventually(() => client.confirmed > confirmed + 5, 'the client writes')
 }
 
 function report(client: Client): void {
