@@ -161,6 +161,8 @@ function isKnown({ machine: lost, allocation, lossesBefore }: Outage, machine: M
   if (known === undefined) return false
   const { body } = known
   const losses = body.nodeLosses?.length ?? 0
-  const isDown = view.memberState(lost.id) === 'down' && body.state === 'running'
+  // The silence of an agent that has announced its restart says nothing about its machine.
+  const isAway = view.time() < (view.node(lost.id)?.body?.awayUntil ?? 0)
+  const isDown = view.memberState(lost.id) === 'down' && body.state === 'running' && !isAway
   return losses > lossesBefore || (losses === lossesBefore && isDown)
 }
