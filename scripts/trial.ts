@@ -115,7 +115,8 @@ cassandra, hdfs: the same with these.
 kafka-scaling, cassandra-scaling: the service grows to four instances, shrinks to three and restarts, with the mesh and
   process isolation. It fails if a write fails or is lost. It needs root.
 kafka-upgrade, cassandra-upgrade, hdfs-upgrade, postgres-upgrade, spark-upgrade: the service gets a new version,
-  in three zones and with authentication. Then a machine dies, and is replaced. They need root, and HDFS Java.
+  in three zones and with authentication. Then a machine dies, and is replaced. A network partition also isolates the
+  PostgreSQL primary. They need root, and HDFS Java.
 isolated-hadoop: HDFS and YARN run in an isolated folder, and a machine dies during a MapReduce job. It needs root.
 isolated-stores: Kafka and Cassandra run in an isolated folder. It needs root.
 backups: PostgreSQL, alone and with a replica, is backed up to S3 while it takes writes. Its cluster is destroyed, and a

@@ -371,6 +371,7 @@ export class Agents {
       trims: true,
       hasCausalContext: true,
       ranksRevivals: true,
+      hasNeighbours: true,
       batchesWrites: true,
       ...(this.joining.has(member) && { joins: true }),
       ...this.#nodeOf?.(member),

@@ -16,6 +16,7 @@ import { restorer } from './restorer.ts'
 import { returnedPods } from './returned-pods.ts'
 import { routing } from './routing.ts'
 import { sweeper } from './sweep.ts'
+import { versionSharing } from './version-sharing.ts'
 
 export function kubernetesControllers(
   store: Store,
@@ -76,5 +77,10 @@ export function kubernetesControllers(
       return undefined
     },
   })
-  return [feed, ...all.map(({ controller }) => controller), sweeper(store, gate)]
+  return [
+    feed,
+    ...all.map(({ controller }) => controller),
+    sweeper(store, gate),
+    versionSharing(store),
+  ]
 }

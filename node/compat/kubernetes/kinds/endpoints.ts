@@ -98,7 +98,7 @@ function endpointsAt(state: State, stem: Named): (Held & { readonly isComputed?:
   const metadata = { ...given, ...own, labels: { ...own?.labels, ...given.labels } }
   const object = { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets }
   const written = Math.max(service!.written, stored[0]?.written ?? 0)
-  return [{ object, written, changed: selected.changed, isComputed: true }]
+  return [{ object, written, changed: selected.changed, mayExpire: true, isComputed: true }]
 }
 
 function placesIn({ addresses = [], ports = [] }: Fields): string[] {
@@ -146,7 +146,7 @@ function slicesAt(state: State, stem: Named): (Held & { readonly isComputed: tru
   const { targets, changed } = selectedBy(state, service) ?? mirrored(state, stem)
   return targets.map((target) => ({
     written: service.written,
-    changed,
+    changed: target.changed ?? changed,
     object: sliceOf(service.object, target),
     isComputed: true,
   }))

@@ -20,6 +20,8 @@ import type { Held } from './resource.ts'
 export interface Target extends Omit<ListedAddress, 'path'> {
   /** It tells the targets of a Service apart. */
   readonly uid: string
+  /** When its pod last changed. */
+  readonly changed?: Stamp
 }
 
 export interface Selected {

@@ -48,7 +48,7 @@ export function versionedAt(state: State, resource: Resource, stem: Named): Held
 function versioned({ backend, now }: State, { source }: Resource, held: Held): Held {
   if (source === 'documents') return held
   const latest = stampAt(now + backend.config.maxClockDriftMs)
-  const changed = shownVersionsOf(backend.view()).of(held.object, versionOf(held), latest)
+  const changed = shownVersionsOf(backend.view()).of(held, versionOf(held), latest)
   return { ...held, changed }
 }
 

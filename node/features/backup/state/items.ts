@@ -126,7 +126,9 @@ export function itemsOf(view: ClusterView): Item[] {
   // A framework of Mesos launches its tasks by itself, and old news of them would only mislead it.
   const documents = view
     .documents()
-    .filter(({ name }) => !/^(mesos|backup|deleted|alerts):/.test(name))
+    .filter(
+      ({ name }) => !/^(mesos|backup|deleted|alerts|node-readiness|version-floors):/.test(name),
+    )
   const bodies = new Map(documents.map(({ name, body }) => [name, body]))
   const jobs = view
     .jobIds()

@@ -32,6 +32,7 @@ import { alignmentOf } from '../../../../node/compat/kubernetes/store/align.ts'
 import { originOf } from '../../../../node/compat/kubernetes/store/marks.ts'
 import { noteFate, ownersOf } from '../../../../node/compat/kubernetes/store/owners.ts'
 import { secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
+import { shownVersionsOf } from '../../../../node/compat/kubernetes/store/shown-versions.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { settingsOf } from '../../../../node/compat/kubernetes/translate/settings.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
@@ -139,6 +140,9 @@ export class Kubernetes implements Subject {
       for (const { id } of state.view.nodeBriefs())
         if (unrecordedReadiness(state, id))
           yield ['progress', `the readiness of ${id} is not recorded`]
+    for (const node of state.olderNode('hasNeighbours') ? [] : this.#world.nodes())
+      if (shownVersionsOf(node.backend.view()).unshared.size > 0)
+        yield ['progress', `${node.id} has not shared its versions`]
     for (const name of state.documents.incomplete()) yield ['S14 parts', `${name} lacks a part`]
     for (const [name, object] of objectsIn(state)) {
       if (object.kind === 'Deployment' && alignmentOf(state, name)?.steps?.length)

@@ -225,4 +225,19 @@ inWorld(
   },
 )
 
+inWorld('the column READY counts sidecars, and no other init containers', async (world, must) => {
+  const { metadata, spec } = pod('a')
+  const sidecar = { name: 'proxy', image: 'app', restartPolicy: 'Always' }
+  await must('POST', `${shop}/pods`, { metadata, spec: { ...spec, initContainers: [sidecar] } })
+  const initContainers = [{ name: 'setup', image: 'app' }]
+  await must('POST', `${shop}/pods`, { ...named('b'), spec: { ...spec, initContainers } })
+  pass(world, 20_000)
+  const headers = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' }
+  const { rows } = await (await fetch(`${world.url}${shop}/pods`, { headers })).json()
+  assert.equal(
+    rows.map(({ cells }) => cells[1]),
+    ['2/2', '0/1'],
+  )
+})
+
 test.run()

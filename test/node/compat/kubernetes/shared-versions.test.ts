@@ -1,8 +1,10 @@
 /** A client may change to an agent that has never shown an object. That agent has only the records for its version. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { currentResources } from '../../../../node/compat/kubernetes/kinds/resources.ts'
-import { versionOf } from '../../../../node/compat/kubernetes/server/read.ts'
+import { versionedAt, versionOf } from '../../../../node/compat/kubernetes/server/read.ts'
+import { shownVersionsOf } from '../../../../node/compat/kubernetes/store/shown-versions.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { TestBackend } from '../../api/backend.ts'
 import { memberNamed } from '../../api/cluster.ts'
@@ -93,6 +95,62 @@ test('the Ready condition of a Node says when it failed', () =>
     const [ready] = (await world.ask('GET', '/api/v1/nodes/n3')).json.status.conditions
     assert.is(ready.status, 'Unknown')
     assert.ok(Date.parse(ready.lastTransitionTime) > failedAt - 1000)
+  }))
+
+function shownAt(world, node) {
+  const state = new Store(new TestBackend(world.cluster, node), []).state()
+  return currentResources
+    .filter(({ kind }) => ofWorkload.includes(kind))
+    .flatMap((resource) => versionedAt(state, resource, { namespace: 'shop', name: 'db' }))
+    .map((held) => [held.object.kind, held.object.metadata.name, versionOf(held)])
+}
+
+test('the versions that an isolated agent has shown reach the others', () =>
+  withThreeNodes('StatefulSet', async (world) => {
+    const { cluster } = world
+    const others = ['n2', 'n3'].map(memberNamed)
+    const untilOthersAre = (state) =>
+      cluster.until(() => others.every((each) => cluster.view().memberState(each) === state), state)
+    cluster.agents.advance(30_000)
+    const before = shownAt(world, 'n1')
+    cluster.agents.network.partition([memberNamed('n1')], others)
+    untilOthersAre('down')
+    shownAt(world, 'n1')
+    cluster.agents.network.healAll()
+    untilOthersAre('alive')
+    cluster.agents.advance(30_000)
+    const after = shownAt(world, 'n1')
+    assert.not.equal(after, before)
+    await world.tend()
+    for (const node of ['n2', 'n3', 'n1']) assert.equal(shownAt(world, node), after)
+  }))
+
+test('a version outlasts the record that it came from', () =>
+  withThreeNodes('Deployment', async (world) => {
+    const { cluster } = world
+    cluster.agents.advance(30_000)
+    await world.put('shop', workload('Deployment', 'db', { app: 'db' }, 1))
+    cluster.agents.advance(30_000)
+    const before = shownAt(world, 'n1')
+    await world.tend()
+    cluster.agents.advance(2 * 3_600_000)
+    assert.is(cluster.view('n2').allocations({ job: 'shop/db' }).length, 1)
+    assert.equal(shownAt(world, 'n2'), before)
+  }))
+
+test('an agent that lacks a write does not take the version that includes it', () =>
+  withThreeNodes('Deployment', async (world) => {
+    const versionAt = (node, written) => {
+      const object = { kind: 'Pod', metadata: { name: 'a' }, spec: { written } }
+      return shownVersionsOf(world.cluster.view(node)).of(
+        { object, written, mayExpire: true },
+        written,
+        1000,
+      )
+    }
+    assert.is(versionAt('n1', 20), 20)
+    await world.tend()
+    assert.equal([versionAt('n2', 10), versionAt('n2', 20)], [10, 20])
   }))
 
 test.run()
