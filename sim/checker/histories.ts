@@ -62,11 +62,13 @@ export class History {
   }
 
   /** Returns a violation if the node lacks an acknowledged write. Call it when the cluster has converged. */
-  judge(machine: Machine, losses: DiskLosses): string | undefined {
-    const owed = this.#writes.filter(
-      ({ sentUs, acknowledged }) =>
-        acknowledged && losses.hasKept(sentUs, acknowledged.atUs, acknowledged.copies),
-    )
+  judge(machine: Machine, losses: DiskLosses, tombstoneTtlUs: number): string | undefined {
+    const owed = this.#writes.filter(({ value, sentUs, acknowledged }) => {
+      if (acknowledged === undefined) return false
+      const { atUs, copies } = acknowledged
+      const fromUs = value === undefined ? losses.deletionSpreadsFrom(atUs, tombstoneTtlUs) : atUs
+      return losses.hasKept(sentUs, fromUs, copies)
+    })
     const shown = this.shownBy(machine)
     if (shown === undefined) {
       const isLost = owed.length > 0 && !this.#hasDeletion()

@@ -11,10 +11,30 @@ interface Loss {
   readonly agreedUs: number
 }
 
+/** The longest interval between two tries to copy the causal context. */
+const contextCopiedUs = 60_000_000
+
 export class DiskLosses {
-  /** The last time at which at least two nodes were left, and all had the same state. */
-  agreedUs = Number.NEGATIVE_INFINITY
+  readonly #agreements: number[] = []
   readonly #losses: Loss[] = []
+
+  /** The last time at which at least two nodes were left, and all had the same records. */
+  get agreedUs(): number {
+    return this.#agreements.at(-1) ?? Number.NEGATIVE_INFINITY
+  }
+
+  noteAgreement(atUs: number): void {
+    this.#agreements.push(atUs)
+  }
+
+  /**
+   * From when on equal records show that a deletion was copied. If its tombstone has expired before the nodes agreed,
+   * only the causal context has it, and that is copied after the records.
+   */
+  deletionSpreadsFrom(acknowledgedUs: number, tombstoneTtlUs: number): number {
+    const firstUs = this.#agreements.find((atUs) => atUs > acknowledgedUs) ?? acknowledgedUs
+    return firstUs < acknowledgedUs + tombstoneTtlUs ? acknowledgedUs : firstUs + contextCopiedUs
+  }
 
   note(atUs: number, copiedUs?: number): void {
     this.#losses.push({ atUs, copiedUs, agreedUs: this.agreedUs })

@@ -249,7 +249,7 @@ export class Run {
   #noteAgreement(): void {
     const { simulator, scenario } = this
     if (!scenario.faults.some(losesDisk) || simulator.up().length < 2) return
-    if (doAllAgree(simulator.machines)) simulator.diskLosses.agreedUs = simulator.nowUs
+    if (doAllAgree(simulator.machines)) simulator.diskLosses.noteAgreement(simulator.nowUs)
   }
 
   #findingsAtRest(): string[] {

@@ -109,7 +109,13 @@ export class Writer {
     const [witness] = this.#simulator.up()
     if (witness !== undefined)
       for (const { history } of this.#objects)
-        this.#report(history.judge(witness, this.#simulator.diskLosses))
+        this.#report(
+          history.judge(
+            witness,
+            this.#simulator.diskLosses,
+            1000 * this.#simulator.config.tombstoneTtlMs,
+          ),
+        )
     return [...this.#violations]
   }
 
