@@ -1,5 +1,5 @@
 /**
- * A node's failure changes its Node, its Pods and their workloads, but membership has no stamps. So a controller records
+ * A node's failure changes its Node, its Pods and their workloads, but membership has no stamps. A controller records
  * each failure and return in a document. Its stamp gives those objects a new version that all agents share.
  */
 
