@@ -72,6 +72,9 @@ export interface TaskMachine extends VolumeMachine {
 }
 
 interface Starting {
+  /** For a container: the life of the agent that asked for it. */
+  readonly life: number | undefined
+  isAbandoned?: boolean
   readonly beginsAtUs: number
   readonly endsAtUs: number
 }
@@ -138,13 +141,15 @@ export class TaskRuntime {
     const { id } = effect
     const { life } = this.#machine
     const key = keyOf(effect.allocation, effect.task.name)
-    const { beginsAtUs, endsAtUs } = this.#starting.get(key) ?? this.#drawStart(key, effect)
+    const starting = this.#starting.get(key) ?? this.#drawStart(key, effect)
+    const { beginsAtUs, endsAtUs } = starting
     const outcome = this.#outcome()
     const { nowUs } = this.#machine
     this.#later(beginsAtUs - nowUs, () => {
-      if (outcome !== 'refused') this.#begin(key, effect)
+      if (outcome !== 'refused' && !starting.isAbandoned) this.#begin(key, effect)
     })
     this.#later(endsAtUs - nowUs, () => {
+      if (starting.isAbandoned) return
       this.#starting.delete(key)
       if (outcome !== 'started') this.#machine.tell(life, failure(id, outcome === 'refused'))
       else if (effect.guardedUntil !== undefined && !this.#running.has(key))
@@ -236,6 +241,7 @@ export class TaskRuntime {
   /** What a new agent finds: all tasks that run or have ended. */
   observe(): ObservedTask[] {
     this.#watched.clear()
+    this.#abandonEarlierStarts()
     const running = this.running().map(({ allocation, task, pid, containerId, ports }) => {
       return { allocation, task, running: true, pid, containerId, ports, exitCode: null }
     })
@@ -250,6 +256,16 @@ export class TaskRuntime {
     this.ports.clear()
   }
 
+  /** A dead agent creates no container after its pull, and the next one removes those that were only created. */
+  #abandonEarlierStarts(): void {
+    const { life } = this.#machine
+    for (const [key, starting] of this.#starting) {
+      if ((starting.life ?? life) === life || this.#running.has(key)) continue
+      starting.isAbandoned = true
+      this.#starting.delete(key)
+    }
+  }
+
   /** Draws the times of a new start. */
   #drawStart(key: string, { task }: StartTask): Starting {
     const { nowUs } = this.#machine
@@ -257,7 +273,8 @@ export class TaskRuntime {
     const delay = task.docker ? delays.container.start : delays.process.start
     const pullUs = task.docker ? this.images.waitUs(task.docker.image, task.docker.pull, nowUs) : 0
     const us = held ? 1 : pullUs + delay.drawUs(this.#random)
-    const starting = { beginsAtUs: nowUs + Math.ceil(us / 2), endsAtUs: nowUs + us }
+    const life = task.docker && this.#machine.life
+    const starting = { life, beginsAtUs: nowUs + Math.ceil(us / 2), endsAtUs: nowUs + us }
     this.#starting.set(key, starting)
     return starting
   }
