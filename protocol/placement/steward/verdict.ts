@@ -2,9 +2,11 @@
  * Decides what has to be done about one slot of a job: nothing, place it, replace its allocation, wait, or regard it as
  * over. This depends only on the records and on the pending requests of the steward.
  */
+
 import { earliest } from '../../base/deadline.ts'
 import { type Millis, millisOf } from '../../base/id.ts'
 import { isEnded, isLive, isProven } from '../../records/allocation.ts'
+import { readReason } from '../../records/cause.ts'
 import { durationMs } from '../../records/job/duration.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
 import type { Reason } from '../../records/reasons.ts'
@@ -356,9 +358,13 @@ function judgeEmpty({ slot, placed }: SlotAllocations, input: JobFacts): Verdict
 function lastHolder(placed: readonly Placed[]): Placed | undefined {
   const youngest = placed.at(-1)
   if (youngest === undefined || !isEnded(youngest.body.state)) return youngest
-  return placed
-    .filter((each) => isEnded(each.body.state) && hasMadeWay(each))
-    .reduce((last, each) => (each.stamp > last.stamp ? each : last), youngest)
+  const stopped = placed.filter((each) => isEnded(each.body.state) && hasMadeWay(each))
+  // A duplicate may take longer to stop than the one that it gave way to.
+  const reason = readReason('stop', youngest.body)
+  const winner = stopped.find(
+    ({ body }) => reason?.code === 'duplicate' && body.id === reason.allocation,
+  )
+  return stopped.reduce((last, each) => (each.stamp > last.stamp ? each : last), winner ?? youngest)
 }
 
 function hasMadeWay({ body }: Placed): boolean {

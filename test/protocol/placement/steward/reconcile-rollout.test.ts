@@ -106,6 +106,13 @@ rules('a roll-out', () => {
       { isWaiting: true },
     ],
     [
+      'or if that duplicate took longer to stop',
+      { count: 3, update: { parallel: 2, order: 'stop-first', minHealthy: 2 } },
+      ['0@a complete old why=update ended=5000', '0@d complete old lostTo=a', second, third],
+      'place 0',
+      { isWaiting: true },
+    ],
+    [
       'the same holds for a drain',
       stopFirst,
       [

@@ -74,6 +74,12 @@ export function placed(written: string, order: number): Placed {
     createdStamp: createdMs * stampsPerMs,
     runningSince: option('ran') ? now - Number(option('ran')) : null,
     ...reasonFields(option('why') ? reasonOf(option('why') as 'update' | 'drain') : null),
+    ...(option('lostTo') &&
+      reasonFields({
+        code: 'duplicate',
+        allocation: `web.${slot}.${option('lostTo')}`,
+        message: 'replaced',
+      })),
     failures: Number(option('failures') ?? 0),
     ...(rest.includes('unproven') && { proven: false }),
   }
