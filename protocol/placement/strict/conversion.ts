@@ -88,11 +88,10 @@ export const forgetHint = 'if a node is permanently lost, run `starling nodes fo
  * instances of the version in between.
  */
 export function predatesConversion(body: AllocationBody, facts: ConversionFacts): boolean {
-  if (body.createdStamp > (facts.inventory.job(body.job)?.stamp ?? 0)) return false
-  const versions = versionsOf(body.job, facts)
-  const plain = versions.find(({ spec }) => !isStrict(spec))
-  if (plain === undefined || plain === versions[0]) return false
-  return plain.stamp > body.createdStamp && isUnconverted(body, facts)
+  const job = facts.inventory.job(body.job)
+  if (job === undefined || body.createdStamp > job.stamp || !isStrict(job.spec)) return false
+  const plain = versionsOf(body.job, facts).find(({ spec }) => !isStrict(spec))
+  return plain !== undefined && plain.stamp > body.createdStamp && isUnconverted(body, facts)
 }
 
 /** The newest comes first. */

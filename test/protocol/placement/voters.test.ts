@@ -208,6 +208,30 @@ for (const count of [1, 3])
     )
   })
 
+voters('a singleton that is reverted does not restart beside a partitioned canary', () => {
+  const agents = start([...'abcde'], singleton)
+  const [{ allocation }] = agents.starts
+  const host = hostOf(agents)
+  agents.ask(host, { type: 'cordon-node', member: host, cordoned: true, copies: null })
+  const update = { canary: 1, minHealthyTime: '20s', progressDeadline: '30s' }
+  agents.submit(host, { id: 'one', update, tasks: [{ name: 'main', process: { command: ['2'] } }] })
+  agents.advance(2 * second)
+  const alone = agents
+    .tasks()
+    .map((task) => task.split('@')[1])
+    .find((member) => member !== host)
+  const majority = without('abcde', alone)
+  for (const member of majority)
+    agents.ask(host, { type: 'cordon-node', member, cordoned: true, copies: null })
+  agents.network.partition([alone], majority)
+  agents.advance(90 * second)
+  assert.is(agents.core(host).view().job('one').deployment.state, 'reverted')
+  assert.is(agents.tasks().length, 2)
+  agents.exit(host, allocation, 1)
+  agents.advance(60 * second)
+  assert.equal(agents.tasks(), [`one.0@${alone}`])
+})
+
 voters('it also waits if the node is cut off in the middle of the roll-out', () => {
   const agents = start([...'abc'], { id: 'one', count: 2 })
   const alone = agents.tasks()[1].split('@')[1]
