@@ -38,6 +38,7 @@ import { findLostObjects } from './lost-objects.ts'
 import { orderedWithEarlierAgents } from './mixed-cluster.ts'
 import { answerCadvisor, cadvisorPath } from './node-metrics.ts'
 import { proxy } from './proxied.ts'
+import { persistVersions } from './read.ts'
 import { reviewAction } from './review.ts'
 import { servedWishes } from './served.ts'
 import { get, type Handler, subresourcesOf } from './subresources.ts'
@@ -142,7 +143,8 @@ export class Door {
     if (resource === undefined) throw noSuchPath()
     const call = { ...asked, resource }
     const attempt = () => byMethod(request, this.#handlersOf(call))(call)
-    const handle = () => whenLoaded(() => whenConverted(call, attempt))
+    const handle = () =>
+      whenLoaded(() => whenConverted(call, attempt)).finally(() => persistVersions(call))
     if (resource.warning !== undefined) warn(call, [resource.warning])
     const isWrite = request.method !== 'GET' && !wantsUpgrade(request) && subresource !== 'token'
     if (isWrite) return orderedWithEarlierAgents(call, handle)

@@ -52,6 +52,11 @@ function versioned({ backend, now }: State, { source }: Resource, held: Held): H
   return { ...held, changed }
 }
 
+/** Call this between reading objects and sending them. */
+export async function persistVersions({ store, resource }: Call): Promise<void> {
+  if (resource.source !== 'documents') await store.versions.beforeSend()
+}
+
 /**
  * After its write a request must not be repeated, so this waits for a conversion webhook by itself. It does not wait
  * for allocations. The request has loaded those of an existing object, and a new object needs no status yet.

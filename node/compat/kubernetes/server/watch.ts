@@ -22,7 +22,7 @@ import { isServed } from './kinds.ts'
 import type { Listings } from './listings.ts'
 import { Known, Look, type News } from './look.ts'
 import { presentOne } from './present.ts'
-import { find, type Selection, selectionOf } from './read.ts'
+import { find, persistVersions, type Selection, selectionOf } from './read.ts'
 import { eventsSince, type Seen, type WatchEvent } from './resume.ts'
 import { TouchedFeed } from './touched.ts'
 
@@ -235,12 +235,13 @@ function lacksAllocations(): StatusError {
   return expired('this agent has not received the allocations of some jobs; list again')
 }
 
-function send(
+async function send(
   { call, response }: Watcher,
   look: Look,
   events: readonly WatchEvent[],
 ): Promise<void> {
-  return look.reading.forEach(events, ({ type, object }, state) => {
+  if (events.length > 0) await persistVersions(call)
+  await look.reading.forEach(events, ({ type, object }, state) => {
     const last = type === 'DELETED' ? lastStateOf(object, call, state) : object
     write(response, type, presentOne(call, last, look.now))
   })

@@ -22,7 +22,7 @@ export function readinessBody({ incarnation, isDown }: Readiness): DocumentBody 
 
 /** A node that has never failed has no document. */
 export function recordedReadiness({ view }: State, member: MemberId): Readiness {
-  const body = view.record(keyOf(member))?.body as DocumentBody | null | undefined
+  const body = kinds.document.read(view.record(keyOf(member))?.body ?? null)
   const [, incarnation = 0, word] = /^(\d+) (up|down)/.exec(body?.text ?? '') ?? []
   return { incarnation: Number(incarnation), isDown: word === 'down' }
 }

@@ -16,9 +16,11 @@ import { byOwnService, byPodTerm } from './relations.ts'
 import { type Served, State } from './state.ts'
 import { byStem } from './stems.ts'
 import type { Plan } from './submit.ts'
+import { VersionRecorder } from './version-recorder.ts'
 
 export class Store {
   readonly writes = new RecentWrites()
+  readonly versions = new VersionRecorder(() => this.state())
   readonly #backend: Backend
   readonly #served: Served
   /** The namespaces that have a change under way. */

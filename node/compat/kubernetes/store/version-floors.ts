@@ -50,7 +50,7 @@ export function raiseFloors(
 const empty: DocumentBody = { text: '' }
 
 function bodyOf(view: ClusterView, name: string): DocumentBody {
-  return (view.record(kinds.document.key(name))?.body as DocumentBody | null | undefined) ?? empty
+  return kinds.document.read(view.record(kinds.document.key(name))?.body ?? null) ?? empty
 }
 
 function format({ key, digest, version, written }: Floor): string {

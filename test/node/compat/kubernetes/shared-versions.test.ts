@@ -125,6 +125,31 @@ test('the versions that an isolated agent has shown reach the others', () =>
     for (const node of ['n2', 'n3', 'n1']) assert.equal(shownAt(world, node), after)
   }))
 
+const deployments = '/apis/apps/v1/namespaces/shop/deployments'
+const readers = {
+  read: (world) => world.ask('GET', `${deployments}/db`),
+  list: (world) => world.ask('GET', deployments),
+  watch: (world) => world.watch(`${deployments}?resourceVersion=0`, 1),
+}
+
+for (const [name, read] of Object.entries(readers))
+  test(`a version survives a crash right after a ${name}`, () =>
+    withThreeNodes('Deployment', async (world) => {
+      const { cluster } = world
+      const version = () => shownAt(world, 'n1').find(([kind]) => kind === 'Deployment')[2]
+      cluster.agents.advance(30_000)
+      cluster.cordon('n1')
+      const before = version()
+      for (const node of ['n2', 'n3']) cluster.powerOff(node)
+      await read(world)
+      const shown = version()
+      assert.ok(shown > before)
+      cluster.agents.kill(memberNamed('n1'))
+      cluster.start('n1')
+      cluster.until(() => cluster.view().job('shop/db') !== undefined, 'the journal is read')
+      assert.ok(version() >= shown)
+    }))
+
 test('a version outlasts the record that it came from', () =>
   withThreeNodes('Deployment', async (world) => {
     const { cluster } = world
