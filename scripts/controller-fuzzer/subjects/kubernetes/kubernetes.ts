@@ -32,7 +32,6 @@ import { alignmentOf } from '../../../../node/compat/kubernetes/store/align.ts'
 import { originOf } from '../../../../node/compat/kubernetes/store/marks.ts'
 import { noteFate, ownersOf } from '../../../../node/compat/kubernetes/store/owners.ts'
 import { secretValue } from '../../../../node/compat/kubernetes/store/parts.ts'
-import { shownVersionsOf } from '../../../../node/compat/kubernetes/store/shown-versions.ts'
 import { Store } from '../../../../node/compat/kubernetes/store/store.ts'
 import { settingsOf } from '../../../../node/compat/kubernetes/translate/settings.ts'
 import type { MemberId } from '../../../../protocol/base/id.ts'
@@ -43,6 +42,7 @@ import type { Subject } from '../../world/subject.ts'
 import type { World } from '../../world/world.ts'
 import { type Finding, Ledger, objectsIn } from './ledger.ts'
 import { definition, drawnKinds, manifestOf, shardedKinds } from './manifests.ts'
+import { SeenVersions } from './versions.ts'
 
 interface Target {
   readonly resource: Resource
@@ -54,6 +54,7 @@ const dayMs = 86_400_000
 export class Kubernetes implements Subject {
   readonly #world: World
   readonly #ledger = new Ledger()
+  readonly #versions: SeenVersions
   readonly #beganAt: number
   /** The latest time that a controller has seen. */
   #latest = 0
@@ -62,6 +63,7 @@ export class Kubernetes implements Subject {
 
   constructor(world: World) {
     this.#world = world
+    this.#versions = new SeenVersions(world)
     this.#beganAt = world.now
     this.#uninstalls = world.random.pick([1, 1, 4])!
   }
@@ -99,6 +101,7 @@ export class Kubernetes implements Subject {
     this.#latest = Math.max(this.#latest, node.view().time())
     const store = new Store(node.backend, [])
     for (let i = 0; i < 2; i++) await this.#change(store).catch(ignoreRefusal)
+    await this.#versions.read(node)
   }
 
   /** A claim cannot go while a pod uses it, or may use it on a lost node. So the admin deletes those workloads. */
@@ -117,6 +120,7 @@ export class Kubernetes implements Subject {
 
   /** A lone node acknowledges a write with one copy. No controller is to blame if that is lost with its disk. */
   onRolledBack(member: MemberId): void {
+    this.#versions.onDiskLost(member)
     for (const version of [...this.#ledger.versions.values()].flat())
       if (version.member === member && this.#world.copies((view) => view.record(version.key)) === 0)
         version.isAcknowledged = false
@@ -140,9 +144,7 @@ export class Kubernetes implements Subject {
       for (const { id } of state.view.nodeBriefs())
         if (unrecordedReadiness(state, id))
           yield ['progress', `the readiness of ${id} is not recorded`]
-    for (const node of state.olderNode('hasNeighbours') ? [] : this.#world.nodes())
-      if (shownVersionsOf(node.backend.view()).unshared.size > 0)
-        yield ['progress', `${node.id} has not shared its versions`]
+    yield* this.#versions.findings()
     for (const name of state.documents.incomplete()) yield ['S14 parts', `${name} lacks a part`]
     for (const [name, object] of objectsIn(state)) {
       if (object.kind === 'Deployment' && alignmentOf(state, name)?.steps?.length)
