@@ -253,7 +253,7 @@ export interface ContainerEngine {
   restartedAt(ref: TaskRef): Promise<number | undefined>
   /** The directories of this machine in which the engine keeps its data. */
   roots(): Promise<readonly string[]>
-  /** The directories of this machine that a container fills: its writable layer, its log and the engine's volumes. */
+  /** The directories of this machine that a container fills: its writable layer, log, result and engine volumes. */
   writablePaths(container: string): Promise<readonly string[]>
   /** Named volumes stay. */
   removeContainers(allocation: AllocationId): Promise<void>

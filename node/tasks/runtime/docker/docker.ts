@@ -157,7 +157,7 @@ class DockerRuntime implements Runtime {
       closeNetwork: (allocation) => this.#networks.close(allocation),
       ...reachInto(this.#docker, (ref) => this.#runningId(ref), this.#policy),
       roots: () => tidier.roots(),
-      writablePaths: (container) => writablePaths(this.#docker, container),
+      writablePaths: (container) => writablePaths(this.#docker, container, this.#directory),
       removeContainers: remove,
       tidy: (policy) => tidier.tidy(policy),
       beforeShutdown: (stopAll) => this.#beforeShutdown(stopAll),

@@ -1,10 +1,16 @@
 /** Finds the directories of this machine that a container fills. */
+
 import { readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type Docker from 'dockerode'
 import { inspect, isLocal } from './engine/engine.ts'
+import { resultsIn } from './result-file.ts'
 
-export async function writablePaths(docker: Docker, container: string): Promise<string[]> {
+export async function writablePaths(
+  docker: Docker,
+  container: string,
+  dataDir: string,
+): Promise<string[]> {
   const found = isLocal(docker) ? await inspect(docker, container) : undefined
   if (found === undefined) return []
   const { GraphDriver, LogPath, Mounts, State } = found
@@ -12,6 +18,9 @@ export async function writablePaths(docker: Docker, container: string): Promise<
   const paths = [
     layer ?? (await mountedLayer(State.Pid)),
     LogPath?.includes(`/${found.Id}/`) ? dirname(LogPath) : undefined,
+    ...Mounts.map(({ Source }) => dirname(Source ?? '')).filter(
+      (path) => dirname(path) === resultsIn(dataDir),
+    ),
     ...Mounts.filter(({ Type, RW }) => Type === 'volume' && RW).map(({ Source }) => Source),
   ]
   return paths.filter((path): path is string => path?.startsWith('/') === true)

@@ -118,12 +118,15 @@ testDocker(
   'the layer and the volume of a container are found, and the volume outlasts it',
   withAgent(async ({ runtime }) => {
     const mounts = [{ source: 'filled', target: '/m' }]
-    const start = containerStart({ allocation: 'w', args: ['sleep', '99'], docker: { mounts } })
+    const docker = { mounts, resultFile: '/result' }
+    const start = containerStart({ allocation: 'w', args: ['sleep', '99'], docker })
     const { containerId } = await runtime.start(start)
     await runtime.exec(start, ['touch', '/in-layer', '/m/in-volume'], 10_000)
     const paths = await runtime.engine!.writablePaths(containerId!)
     assert.ok(readdirSync(paths[0]!).includes('in-layer'))
+    assert.equal(readdirSync(paths.at(-2)!), [start.task])
     await runtime.engine!.removeContainers('w')
+    assert.throws(() => readdirSync(paths.at(-2)!))
     assert.throws(() => readdirSync(paths[0]!))
     assert.equal(readdirSync(paths.at(-1)!), ['in-volume'])
   }),
