@@ -97,7 +97,12 @@ export class RoutingChecker {
       return false
     }
     const offers = view.specs(job)?.activeSpec.services ?? []
-    const isOffered = offers.some((each) => serviceIn(job, each.name) === name)
+    const { address, ports } = view.allocation(allocation)!.body
+    const isOffered = offers
+      .filter(
+        ({ meshPort, port }) => meshPort === undefined || port in ports || address !== undefined,
+      )
+      .some((each) => serviceIn(job, each.name) === name)
     const hasLeft = isOffered && labels?.leaves.includes(name)
     if (isListed) this.counts.listed++
     if (hasJoined) this.counts.joined++

@@ -169,10 +169,25 @@ export function neighbours(dice: Dice): object[] {
 
 /** Most edits change only the image. The others also change the ports, and so start a rollout. */
 export function inPlaceImages(dice: Dice): object[] {
-  const job = { group: 'in-place', inPlace: true, count: '1..2', cpu: 50, memory: 64, ports: '90%' }
+  const job = {
+    group: 'in-place',
+    inPlace: true,
+    results: true,
+    count: '1..2',
+    cpu: 50,
+    memory: 64,
+    ports: '90%',
+  }
   return [
     { load: 'jobs', at: '1s', jobs: 2, ...job },
-    { load: 'arrivals', at: '5s', mean: seconds(dice, 5, 12), acts: edits, ...job },
+    {
+      load: 'arrivals',
+      at: '5s',
+      mean: seconds(dice, 5, 12),
+      acts: edits,
+      ...job,
+      fields: { values: { edited: 'yes' } },
+    },
   ]
 }
 

@@ -16,7 +16,11 @@ export function drawMesh(seed: number): Required<Pick<Part, 'workload' | 'faults
   const seconds = (least: number, most: number) => least + random.below(most - least + 1)
   const cutAt = seconds(5, 25)
   const joinsAt = `${cutAt + seconds(1, 4)}s`
-  const fields = { services: [{ name: 'meshed', port: 'http' }], update: { minHealthyTime: '2s' } }
+  const services = [
+    { name: 'meshed', port: 'http' },
+    { name: 'direct', port: 'undeclared', meshPort: { number: 8080 } },
+  ]
+  const fields = { services, update: { minHealthyTime: '2s' } }
   const jobs = { ...ownPort, group: 'meshed', count: '2..6', fields }
   const acts = random.pick([['revoke'], ['mesh', 'revoke'], ['mesh', 'forget', 'revoke']])
   const isRestricting = new Random(seed ^ 0x706f6c69).chance(1, 2)

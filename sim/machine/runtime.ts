@@ -8,6 +8,7 @@
  */
 
 import type { AllocationId } from '../../protocol/base/id.ts'
+import { limits } from '../../protocol/base/limits.ts'
 import { sortedValues } from '../../protocol/base/order.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type {
@@ -48,6 +49,7 @@ export interface RunningTask {
   readonly pid: number | null
   readonly containerId: string | null
   readonly isContainer: boolean
+  readonly leavesResult?: boolean
   /** The image of a container with `inPlace`. */
   readonly image?: string
   /** It is of a strict slot, and has a guard. */
@@ -299,6 +301,7 @@ export class TaskRuntime {
       ...{ allocation, job, slot, task, resources, ports },
       ...{ pid, containerId, isContainer, isGuarded: guardedUntil !== undefined },
       ...(docker?.inPlace && { image: docker.image }),
+      ...(docker?.resultFile && { leavesResult: true }),
       isSlowToStop: ignoresStop in effect.task.env,
     }
     this.#running.set(key, running)
@@ -334,11 +337,22 @@ export class TaskRuntime {
     })
   }
 
-  #exit(key: string, { allocation, task, ports, isContainer }: RunningTask, code: number): void {
+  #exit(key: string, running: RunningTask, code: number): void {
+    const { allocation, task, ports, isContainer } = running
+    const result = running.leavesResult && {
+      result: allocation.padEnd(limits.taskResultBytes, 'é'),
+    }
     this.#end(key)
     const { life } = this.#machine
     const reason: Reason = { code: 'exited', message: `exited with ${code}` }
-    const exited = { type: 'task-exited', allocation, task, exitCode: code, reason } as const
+    const exited = {
+      type: 'task-exited',
+      allocation,
+      task,
+      exitCode: code,
+      reason,
+      ...result,
+    } as const
     const wasHeard = this.#machine.tell(life, exited)
     if (!wasHeard) this.counts.unwatched++
     // If no agent runs, only a container engine remembers the exit code.
@@ -351,6 +365,7 @@ export class TaskRuntime {
       containerId: null,
       ports,
       exitCode,
+      ...result,
     }
     this.#ended.set(key, ended)
   }

@@ -78,6 +78,8 @@ const sizeFields = {
   handoff: optional(duration),
   /** The tasks are containers with `inPlace`, and each edit gives them a new image. */
   inPlace: optional(boolean()),
+  /** Each such container leaves a result that is longer than the limit. */
+  results: optional(boolean()),
   /** The tasks ask for addresses of their own, which they get while the mesh is on. */
   ownAddress: optional(boolean()),
   /** The slots of the jobs are strict: see `singleton` in a job. */

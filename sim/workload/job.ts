@@ -25,6 +25,7 @@ export type Sizes = Pick<
   | 'lifetimes'
   | 'ownAddress'
   | 'inPlace'
+  | 'results'
   | 'singleton'
   | 'reserves'
   | 'onLost'
@@ -80,8 +81,9 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
   const isChecked = typeof healthyUs === 'number'
   const purposes = [...(isChecked ? ['readiness'] : []), ...(sizes.handoff ? ['alert'] : [])]
   const [command, edition] = [sleepCommand(runsUs), String(random.below(1_000_000))]
+  const result = sizes.results && { resultFile: '/result' }
   const program = sizes.inPlace
-    ? { docker: { image: `app:${edition}`, args: command, inPlace: true } }
+    ? { docker: { image: `app:${edition}`, args: command, inPlace: true, ...result } }
     : { process: { command, ...(sizes.ownAddress && { ownAddress: true }) } }
   const task = {
     name: 'main',
