@@ -14,13 +14,14 @@ from services import endpoints_of
 
 ended = threading.Event()
 CHECKS = "CHECKS_CONNECTION" in os.environ
+SERVICE = os.environ.get("SERVICE", "postgres")
 TABLE = os.environ.get("TABLE", "trial")
 
 
 def connect():
     """Waits until an instance takes writes."""
     while True:
-        places = endpoints_of("postgres", sys.argv[1:])
+        places = endpoints_of(SERVICE, sys.argv[1:])
         try:
             return psycopg.connect(
                 host=",".join(each["host"] for each in places),
@@ -35,6 +36,8 @@ def connect():
                 keepalives_count=3,
                 tcp_user_timeout=1000 * int(os.environ.get("TIMEOUT", 0)),
                 autocommit=True,
+                # PgBouncer before 1.21 has no prepared statements in transaction mode.
+                prepare_threshold=None if SERVICE == "pgbouncer" else 5,
             )
         except psycopg.Error:
             time.sleep(0.5)

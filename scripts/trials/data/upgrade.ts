@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import type { Job } from '../../../node/api/jobs.ts'
 import type { Service } from '../../../node/api/services.ts'
+import { root } from '../../cluster/checkout.ts'
 import { keepDownloads } from '../../cluster/downloads.ts'
 import { outputOf } from '../../testbed/exec.ts'
 import { Client } from '../client.ts'
@@ -41,10 +42,10 @@ export async function tryDataUpgrade(name: keyof typeof upgradedServices): Promi
         wrap: bed.commandOn(machine, ['env', ...env, ...more]),
         command,
       })
-    const pooled = endsSessions ? startClient(0, 'CHECKS_CONNECTION=1', 'TABLE=checked') : undefined
+    const pooled = endsSessions ? await startPooled(bed, startClient) : new Map<string, Client>()
     const client = startClient(0)
     try {
-      await writesAgain(client)
+      for (const each of [client, ...pooled.values()]) await writesAgain(each)
       if (options.auth)
         await step('only the right password is accepted', () => checkAccess(bed, name))
       client.takePause()
@@ -53,27 +54,40 @@ export async function tryDataUpgrade(name: keyof typeof upgradedServices): Promi
       )
       const { failed } = client
       report(client)
-      if (pooled) await requireNoFailure(pooled)
+      for (const [pool, each] of pooled) await requireNoFailure(pool, each)
       await step('the service reports the new version', () => service.checkUpgraded(bed))
       await loseMachine(bed, name, service, client)
       if (name === 'postgres')
         await step('a network partition isolates the primary', () =>
           partitionPrimary(bed, startClient),
         )
+      if (endsSessions)
+        await step('PgBouncer has followed the primary', () => {
+          const later = startClient(0, 'SERVICE=pgbouncer', 'TABLE=later')
+          return writesAgain(later).finally(() => later.kill())
+        })
       const account = await client.finish()
       process.stdout.write(`${JSON.stringify(account)}\n`)
       return account.lost === 0 && !account.unread && failed <= (endsSessions ? 1 : 0)
     } finally {
       client.kill()
-      pooled?.kill()
+      for (const each of pooled.values()) each.kill()
     }
   })
 }
 
-async function requireNoFailure(pooled: Client): Promise<void> {
+async function startPooled(bed: Bed, startClient: StartClient): Promise<Map<string, Client>> {
+  await bed.say(`run '${root}/scripts/examples/pgbouncer.yaml' --wait`)
+  return new Map([
+    ['tested connections', startClient(0, 'CHECKS_CONNECTION=1', 'TABLE=checked')],
+    ['PgBouncer', startClient(0, 'SERVICE=pgbouncer', 'TABLE=pooled')],
+  ])
+}
+
+async function requireNoFailure(pool: string, pooled: Client): Promise<void> {
   const { confirmed, lost } = await pooled.finish()
   process.stdout.write(
-    `     with tested connections, ${pooled.failed} writes failed and ${confirmed} succeeded\n`,
+    `     with ${pool}, ${pooled.failed} writes failed and ${confirmed} succeeded\n`,
   )
   assert.deepEqual([pooled.failed, lost], [0, 0])
 }
