@@ -98,7 +98,7 @@ function endpointsAt(state: State, stem: Named): (Held & { readonly isComputed?:
   const metadata = { ...given, ...own, labels: { ...own?.labels, ...given.labels } }
   const object = { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets }
   const written = Math.max(service!.written, stored[0]?.written ?? 0)
-  return [{ object, written, changed: selected.changed, mayExpire: true, isComputed: true }]
+  return [{ object, written, changed: selected.changed, isComputed: true }]
 }
 
 function placesIn({ addresses = [], ports = [] }: Fields): string[] {

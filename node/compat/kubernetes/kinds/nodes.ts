@@ -131,7 +131,7 @@ function heldNode(state: State, node: NodeView): HeldNode {
     spec: { ...spec, ...closed },
     status: statusOf(node, timeOf(changed)),
   }
-  return { node, object, written, changed }
+  return { node, object, written, changed, isRecorded: true }
 }
 
 function statusOf({ id, state, body }: NodeView, since: string): Fields {

@@ -2,6 +2,7 @@
 
 import type { Millis } from '../../../../protocol/base/id.ts'
 import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import { isEqual } from '../../shared/json.ts'
 import { uidOf } from '../../shared/uid.ts'
 import {
@@ -99,7 +100,17 @@ export function justEnded(state: State, namespace: string, name: string): HeldPo
 
 function heldPod(state: State, instance: Instance): HeldPod {
   const changed = stampOfPod(state, instance)
-  return { instance, object: podOf(state, instance), written: instance.written, changed }
+  const { allocation } = instance
+  const isRecorded =
+    allocation &&
+    changed === state.stampOf(kinds.allocation.key(allocation.member, allocation.body.id))
+  return {
+    instance,
+    object: podOf(state, instance),
+    written: instance.written,
+    changed,
+    isRecorded,
+  }
 }
 
 export function stampOfPod(state: State, { allocation, changed }: Instance): Stamp {

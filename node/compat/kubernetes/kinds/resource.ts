@@ -20,8 +20,8 @@ export interface Held {
   readonly written: Stamp
   /** When anything about it last changed, if that is later. */
   readonly changed?: Stamp
-  /** That stamp may be of a record that expires or stops counting, such as an ended allocation. */
-  readonly mayExpire?: boolean | undefined
+  /** `changed` is the stamp of a record that lasts as long as the object, so the version need not be persisted. */
+  readonly isRecorded?: boolean | undefined
   /** When its labels last changed, or 0 if they never have. It is left out where nobody has noted that. */
   readonly relabelled?: Stamp | undefined
 }

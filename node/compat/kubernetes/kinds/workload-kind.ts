@@ -76,11 +76,10 @@ export function heldWorkload(state: State, workload: Workload, status: Fields): 
     state.stampOf(kind.key(job.id)),
   )
   const present = instancesOf(state, workload).map((each) => each.changed)
-  const lasting = [written, ...findings, ...present].reduce((a, b) => Math.max(a, b))
-  const changed = Math.max(lasting, allocationsStamp(state, job.id))
-  const mayExpire = changed > lasting
+  const stamps = [written, ...findings, ...present, allocationsStamp(state, job.id)]
+  const changed = stamps.reduce((a, b) => Math.max(a, b))
   const relabelled = workload.content?.relabelled
-  return { workload, written, changed, mayExpire, relabelled, object: { ...object, status } }
+  return { workload, written, changed, relabelled, object: { ...object, status } }
 }
 
 function withoutRevision(object: KubeObject): KubeObject {

@@ -23,7 +23,7 @@ interface Shown {
 interface Computed {
   readonly object: KubeObject
   readonly written: Stamp
-  readonly mayExpire?: boolean | undefined
+  readonly isRecorded?: boolean | undefined
 }
 
 class ShownVersions {
@@ -38,7 +38,7 @@ class ShownVersions {
   }
 
   /** A version beyond `latest` is from before a correction of the cluster's time, and would hide conflicts. */
-  of({ object, written, mayExpire }: Computed, recorded: Stamp, latest: Stamp): Stamp {
+  of({ object, written, isRecorded }: Computed, recorded: Stamp, latest: Stamp): Stamp {
     const { apiVersion, kind, metadata } = object
     const key = digestOf([apiVersion, kind, metadata.namespace, metadata.name, metadata.uid])
     const digest = digestOf(object)
@@ -52,7 +52,7 @@ class ShownVersions {
     const version = least > latest ? recorded : Math.max(recorded, least)
     shown.version = version
     shown.digest = digest
-    const lasting = Math.max(mayExpire ? 0 : recorded, floor?.version ?? 0)
+    const lasting = Math.max(isRecorded ? recorded : written, floor?.version ?? 0)
     if (version > lasting) this.#share({ key, digest, version, written })
     else this.unshared.delete(key)
     return version

@@ -3,7 +3,6 @@
 import { stampAt } from '../../../../protocol/base/id.ts'
 import { within } from '../../../base/within.ts'
 import { RequestProblem } from '../../../http/problem.ts'
-import { commandOf } from '../../shared/commit.ts'
 import { shownVersionsOf } from './shown-versions.ts'
 import type { State } from './state.ts'
 import { type Floor, floorDocumentOf, raiseFloors } from './version-floors.ts'
@@ -59,7 +58,13 @@ export class VersionRecorder {
       const latest = stampAt(now + backend.config.maxClockDriftMs)
       const documents = batch.flatMap(([name, floors]) => raiseFloors(view, name, floors, latest))
       if (documents.length > 0) {
-        const reply = await backend.request({ ...commandOf([{ documents }]), copies: 1 })
+        const reply = await backend.request({
+          type: 'write-together',
+          documents,
+          steps: [],
+          isRewording: false,
+          copies: 1,
+        })
         if (!reply.ok) throw new RequestProblem(reply.problem.code, reply.problem.detail)
       }
       for (const floor of batch.flatMap(([, floors]) => floors))

@@ -150,6 +150,22 @@ for (const [name, read] of Object.entries(readers))
       assert.ok(version() >= shown)
     }))
 
+test('the version of a waiting Pod stays when its lost instance returns', () =>
+  withThreeNodes('Deployment', async (world) => {
+    const { cluster } = world
+    const versionAt = (node) => shownAt(world, node).find(([kind]) => kind === 'Deployment')[2]
+    cluster.agents.advance(30_000)
+    cluster.cordon('n1', 'n2', 'n3')
+    for (const replicas of [4, 3])
+      await world.put('shop', workload('Deployment', 'db', { app: 'db' }, replicas))
+    setReachable(world, false)
+    cluster.agents.advance(5000)
+    const { json } = await world.ask('GET', `${deployments}/db`)
+    setReachable(world, true)
+    cluster.agents.advance(5000)
+    assert.ok(versionAt('n2') >= Number(json.metadata.resourceVersion))
+  }))
+
 test('a version outlasts the record that it came from', () =>
   withThreeNodes('Deployment', async (world) => {
     const { cluster } = world
@@ -167,15 +183,11 @@ test('an agent that lacks a write does not take the version that includes it', (
   withThreeNodes('Deployment', async (world) => {
     const versionAt = (node, written) => {
       const object = { kind: 'Pod', metadata: { name: 'a' }, spec: { written } }
-      return shownVersionsOf(world.cluster.view(node)).of(
-        { object, written, mayExpire: true },
-        written,
-        1000,
-      )
+      return shownVersionsOf(world.cluster.view(node)).of({ object, written }, written + 1, 1000)
     }
-    assert.is(versionAt('n1', 20), 20)
+    assert.is(versionAt('n1', 20), 21)
     await world.tend()
-    assert.equal([versionAt('n2', 10), versionAt('n2', 20)], [10, 20])
+    assert.equal([versionAt('n2', 10), versionAt('n2', 20)], [11, 21])
   }))
 
 test.run()
