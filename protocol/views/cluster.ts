@@ -418,7 +418,9 @@ function viewJob(job: Job, sources: Sources): JobView {
   const { begun, ...summary } = summaryOf(job, sources) ?? countAllocations(job, present, sources)
   const { live, healthy } = summary
   const complete = countComplete(job, placed)
-  const count = isSystem ? Math.max(live, nodesOf(job, sources)) : job.count
+  const count = isSystem
+    ? Math.max(live, nodesOf(job, sources)) || missingNodesOf(job, sources)
+    : job.count
   const end = endOfBatch(job, (time) => sources.time() >= time)
   const failed =
     end === undefined
@@ -479,6 +481,18 @@ function nodesOf({ count, spec }: Job, { membership, placement, time }: Sources)
     if (node === undefined || inventory.isDraining(member)) return false
     return isMeantFor(spec, member, node, time())
   }).length
+}
+
+/** A system job whose nodes have all failed is down. With a count of 0 it would look healthy. */
+function missingNodesOf(job: Job, sources: Sources): number {
+  if (job.count === 0) return 0
+  const { recorded } = sources.membership.parts
+  const placed = sources.placement.inventory.allocationsOf(job.id)
+  return countSlots(
+    job,
+    placed,
+    ({ member, body }) => isLive(body.state) && recorded.isMissing(member),
+  )
 }
 
 function jobState(

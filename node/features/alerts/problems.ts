@@ -92,7 +92,7 @@ export class Problems {
   isOver({ cause, job, node }: Finding): boolean {
     const view = this.#sources.view()
     const found = job === undefined ? undefined : view.job(job)
-    if (cause === 'job-down') return !found?.count || found.healthy > 0
+    if (cause === 'job-down') return !view.specs(job!)?.count || (found?.healthy ?? 0) > 0
     if (cause === 'service-degraded') return found === undefined || hasBeenChecked(view, found)
     if (cause === 'version-failed') return !hasFailedVersion(found)
     if (cause === 'quorum-at-risk') return view.minority() === undefined

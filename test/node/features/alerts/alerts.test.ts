@@ -96,6 +96,17 @@ test('the loss of the sender is told once, with its service and the quorum', asy
   )
 })
 
+test('a system job is down while its only node is', async () => {
+  const { world, expect } = await cluster()
+  const constraints = [{ attribute: 'node.name', operator: '=', value: third }]
+  world.agents.submit('n1', { id: 'web', type: 'system', tasks: web(['serve']).tasks, constraints })
+  await expect()
+  world.powerOff(third)
+  await expect(`+down ${third}`, '+job-down web', '+quorum-at-risk')
+  world.start(third)
+  await expect(`-down ${third}`, '-job-down web', '-quorum-at-risk')
+})
+
 test('a disk, a backup and a certificate are told once, although all agents restart', async () => {
   const { world, alerts, expect } = await cluster()
   const keys = [`disk-low ${third}`, 'backup-stale', 'certificate-expiring shop.test']
