@@ -3963,7 +3963,14 @@ export interface Schemas {
     cursor?: string
   }
   SavedVolumes: {
-    volumes: ReadonlyArray<{ slot: number; name: string; size: number; node: string; isOfNode: boolean }>
+    volumes: ReadonlyArray<{
+      slot: number
+      name: string
+      size: number
+      node: string
+      isOfNode: boolean
+      awaitsHandoff?: boolean
+    }>
   }
   RestorePlan: {
     obstacles: ReadonlyArray<string>

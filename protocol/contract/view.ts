@@ -151,6 +151,8 @@ export interface ClusterView
   restores(): RestoreView[]
   /** Why `restore-volumes` would be refused, whichever volumes are staged. */
   restoreObstacle(job: JobId, lost: readonly string[]): string | undefined
+  /** Why an instance of the job would not start on that node after a stop, apart from capacity and cordons. */
+  startObstacle(job: JobId, member: MemberId): string | undefined
   /** Sorted. */
   serviceNames(prefix?: string): readonly string[]
   services(prefix?: string): ServiceView[]

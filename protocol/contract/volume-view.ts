@@ -11,6 +11,8 @@ export interface VolumeView {
   isOfNode: boolean
   /** Several instances may use it at once, and `allocation` is one of them. */
   isShared?: boolean
+  /** Its job needs its data until a handoff has removed the instance. */
+  awaitsHandoff?: boolean
   /** Its data is older than the cluster knows. Its instance waits until a user decides how to continue. */
   isRolledBack?: boolean
   name: string

@@ -26,6 +26,7 @@ import { awaitedNews } from './host/awaited-news.ts'
 import { Host } from './host/host.ts'
 import type { Job } from './job/job.ts'
 import { Quarantines } from './quarantine/quarantines.ts'
+import { startObstacle } from './start-obstacle.ts'
 import type { Availability } from './state/availability.ts'
 import { AvailabilityTable } from './state/availability-table.ts'
 import { notificationsOf } from './state/change-notifications.ts'
@@ -185,6 +186,10 @@ export class Placement {
     if (job.spec.type === 'system')
       return dryRunSystemJob(steward.evaluator.factsOf(job, now, true), inventory, now)
     return dryRun(job, steward.evaluator.factsOf(atOnce(job), now, true))
+  }
+
+  startObstacle(job: JobId, member: MemberId, now: Millis): string | undefined {
+    return startObstacle(job, member, { inventory: this.inventory, context: this.#context, now })
   }
 
   /** Takes over what another member knows of the cluster, but nothing of what it does itself. */

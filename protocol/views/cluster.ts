@@ -147,6 +147,7 @@ export function createView(sources: Sources): ClusterView {
     ...viewAutoscale(placement, () => sources.time() - sources.timekeeper.scheduleLagMs),
     ...sources.rebalancer.views(),
     ...volumeViews(sources),
+    startObstacle: (job, member) => placement.startObstacle(job, member, sources.now()),
     firmBounds: (job) => firmBoundsOf(job, placement.steward.scarcity),
     quotas: () => viewQuotas(placement.steward.scarcity),
     ...serviceViews({ inventory, context: replica, isLost, range }),

@@ -6,7 +6,7 @@ import type { RestoreView, VolumeView } from '../contract/volume-view.ts'
 import type { PlacedVolume, Volumes } from '../placement/state/volumes.ts'
 import { ownedBy, progressOf } from '../placement/volumes/restore.ts'
 import { stagingOwner } from '../records/restore.ts'
-import { isHandedOver, type VolumeBody } from '../records/volume.ts'
+import { awaitsHandoff, isHandedOver, type VolumeBody } from '../records/volume.ts'
 
 export function viewVolumes(
   volumes: Volumes,
@@ -43,6 +43,7 @@ export function viewVolumes(
       state,
       allocation,
       movesTo,
+      ...(awaitsHandoff(body) && { awaitsHandoff: true }),
       ...(body.isShared && { isShared: true }),
       ...(body.isRolledBack && (state === 'free' || state === 'in-use') && { isRolledBack: true }),
       ports: body.ports ?? {},

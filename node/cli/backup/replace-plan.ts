@@ -54,12 +54,13 @@ export async function planReplacement(
   const replacesRestore = running !== undefined && running.step !== 'staging'
   const held = await volumesOf(client, job)
   const { obstacles, nodes } = await client.post<RestorePlan>(`${pathOf('restores', job)}/plan`, {
-    volumes: saved.map(({ slot, name, size, node, isOfNode }) => ({
+    volumes: saved.map(({ slot, name, size, node, isOfNode, awaitsHandoff }) => ({
       slot,
       name,
       size,
       node,
       isOfNode,
+      awaitsHandoff,
     })),
   })
   const kept = held.filter(({ isNodeHere }) => isNodeHere)

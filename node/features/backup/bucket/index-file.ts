@@ -29,6 +29,8 @@ const volumeSchema = having({
   /** MiB. */
   size: natural,
   isOfNode: boolean(),
+  /** The other instances lack its data. */
+  awaitsHandoff: optional(boolean()),
   node: anyText,
   /** It is left out if the volume could not be read. */
   blob: optional(blobSchema),

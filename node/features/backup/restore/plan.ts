@@ -15,7 +15,7 @@ import {
 import { nameOfVolume, type SavedVolume } from '../bucket/index-file.ts'
 import { isPerNode } from '../bucket/per-node.ts'
 
-type Saved = Pick<SavedVolume, 'slot' | 'name' | 'size' | 'node' | 'isOfNode'>
+type Saved = Pick<SavedVolume, 'slot' | 'name' | 'size' | 'node' | 'isOfNode' | 'awaitsHandoff'>
 
 export interface RestorePlan {
   readonly obstacles: readonly string[]
@@ -52,7 +52,7 @@ export function planRestore(view: ClusterView, job: string, saved: readonly Save
     stale: ownedBy(stagingOwner(job)),
     nodes: view.nodes().filter(({ state, body }) => isPresent(state) && body !== undefined),
   }
-  const obstacles = obstaclesOf(facts)
+  const obstacles = [...obstaclesOf(facts), ...removedInstances(facts)]
   if (obstacles.length > 0) return { obstacles, nodes: [] }
   const chosen = chooseNodes(facts)
   const nodes = chosen.filter((each) => typeof each !== 'string')
@@ -78,6 +78,21 @@ function obstaclesOf({ view, job, spec, saved, held }: Facts): string[] {
   for (const other of view.index(bySharedOwner).idsWith(job))
     if (other !== job) obstacles.push(`${other} shares its volumes: stop that job first`)
   return obstacles
+}
+
+/** A scale-down since the backup has moved data to the other instances. Their restored volumes would lack it. */
+function removedInstances({ view, job, saved, held }: Facts): string[] {
+  const countOf = (volumes: readonly Pick<Saved, 'slot' | 'awaitsHandoff'>[]): number =>
+    volumes.reduce(
+      (count, { slot, awaitsHandoff }) => (awaitsHandoff ? Math.max(count, slot + 1) : count),
+      0,
+    )
+  const needed = countOf(saved)
+  const count = (view.specs(job) ?? view.stoppedJob(job)?.spec)?.count || countOf(held) || needed
+  if (count >= needed) return []
+  return [
+    `the backup has its data on ${needed} instances: run \`starling scale ${job} ${needed}\` first`,
+  ]
 }
 
 /** Returns the node of each saved volume, or why it has none. */
@@ -147,12 +162,13 @@ function spareNodes({ view, spec, saved }: Facts, homes: Homes): Spare {
 /** The restore stops all instances, and such a node starts none. */
 function closedNodes({ view, job }: Facts, targets: readonly NodeView[]): string[] {
   if (view.specs(job) === undefined) return []
-  return [...new Set(targets)]
-    .filter(({ cordoned, draining }) => cordoned || draining)
-    .map(({ body, draining }) => {
-      const state = `${body!.name} is ${draining ? 'drained' : 'cordoned'}`
-      return `${state}, so ${job} could not start there: run \`starling uncordon ${body!.name}\``
-    })
+  return [...new Set(targets)].flatMap(({ id, body, cordoned, draining }) => {
+    const obstacle = view.startObstacle(job, id)
+    if (obstacle !== undefined) return `${job} could not start again on ${body!.name}: ${obstacle}`
+    if (!cordoned && !draining) return []
+    const state = `${body!.name} is ${draining ? 'drained' : 'cordoned'}`
+    return `${state}, so ${job} could not start there: run \`starling uncordon ${body!.name}\``
+  })
 }
 
 /** The previous volumes keep their reservations. On an overcommitted node the job would not start again. */

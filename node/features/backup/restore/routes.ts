@@ -1,4 +1,5 @@
 /** Plans, begins, lists and cancels the restores of single jobs. */
+
 import { limits } from '../../../../protocol/base/limits.ts'
 import {
   boolean,
@@ -7,6 +8,7 @@ import {
   literal,
   nullable,
   object,
+  optional,
 } from '../../../../protocol/base/schema.ts'
 import { restoreFields, volumeIds } from '../../../../protocol/records/restore.ts'
 import { viewFor } from '../../../api/auth/visible.ts'
@@ -39,7 +41,14 @@ const requestShape = objectShape('RestoreRequest', {
 
 const savedShape = objectShape('SavedVolumes', {
   volumes: list(
-    object({ slot: whole, name: anyText, size: whole, node: anyText, isOfNode: boolean() }),
+    object({
+      slot: whole,
+      name: anyText,
+      size: whole,
+      node: anyText,
+      isOfNode: boolean(),
+      awaitsHandoff: optional(boolean()),
+    }),
     limits.listedRecords,
   ),
 })

@@ -194,7 +194,15 @@ export class Upload {
     return files
   }
 
-  async #saveVolumes({ single, replicated, unavailable, restoring }: VolumePlan): Promise<void> {
+  async #saveVolumes({
+    single,
+    replicated,
+    unavailable,
+    restoring,
+    shrinking,
+  }: VolumePlan): Promise<void> {
+    for (const job of shrinking)
+      this.#problems.push(`a scale-down has not finished: see \`starling status ${job}\``)
     for (const job of restoring)
       this.#problems.push(
         `a restore has not finished: wait for it, or run \`starling backups cancel ${job}\``,
@@ -244,9 +252,21 @@ export class Upload {
     )
   }
 
-  #add({ job, slot, name, size, isOfNode, member }: VolumeView, blob: Blob | undefined): void {
+  #add(
+    { job, slot, name, size, isOfNode, awaitsHandoff, member }: VolumeView,
+    blob: Blob | undefined,
+  ): void {
     const node = nodeName(this.#sources.backend.view(), member)
-    this.#volumes.push({ job, slot, name, size, isOfNode, node, ...(blob && { blob }) })
+    this.#volumes.push({
+      job,
+      slot,
+      name,
+      size,
+      isOfNode,
+      node,
+      ...(awaitsHandoff && { awaitsHandoff }),
+      ...(blob && { blob }),
+    })
   }
 
   #putVolume(content: Bytes): Promise<Blob> {

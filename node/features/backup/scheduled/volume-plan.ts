@@ -15,6 +15,8 @@ export interface VolumePlan {
   readonly unavailable: VolumeView[]
   /** These jobs have an unfinished restore, so their volumes may be a mix. */
   readonly restoring: string[]
+  /** These jobs have an unfinished scale-down, so data may be moving between their volumes. */
+  readonly shrinking: string[]
 }
 
 export function planVolumes(view: ClusterView, exclude: readonly string[]): VolumePlan {
@@ -32,8 +34,11 @@ export function planVolumes(view: ClusterView, exclude: readonly string[]): Volu
       (each) => each.state === 'left-behind' && !each.isOfNode && !names.has(nameOfVolume(each)),
     )
     .filter((each) => isWanted(each, view) && !isReplicated(each))
+  const isBeingRemoved = ({ awaitsHandoff, job, slot }: VolumeView): boolean =>
+    awaitsHandoff === true && slot >= (view.specs(job)?.count || Number.POSITIVE_INFINITY)
   return {
     restoring: view.restores().map(({ job }) => job),
+    shrinking: [...new Set(current.filter(isBeingRemoved).map(({ job }) => job))],
     single: current.filter((each) => !isReplicated(each)),
     replicated: [...groups.values()].filter(([first]) => isReplicated(first!)),
     unavailable: [...new Map(unavailable.map((each) => [nameOfVolume(each), each])).values()],

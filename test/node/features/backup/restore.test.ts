@@ -1,4 +1,5 @@
 /** The steps of `backups restore` and `backups cancel`, and the advice to restore, on real cores. */
+
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { volumeRoutes } from '../../../../node/api/volumes.ts'
@@ -11,6 +12,7 @@ import {
 import { nameOfVolume } from '../../../../node/features/backup/bucket/index-file.ts'
 import { restoreRoutes } from '../../../../node/features/backup/restore/routes.ts'
 import { ended, restorableVolumes } from '../../../../node/features/backup/scheduled/status.ts'
+import { planVolumes } from '../../../../node/features/backup/scheduled/volume-plan.ts'
 import { restoreAdvice } from '../../../../node/features/backup/words.ts'
 import { unusedVolumeId } from '../../../../node/features/volumes/import-route.ts'
 import { clientFor } from '../../../../scripts/controller-fuzzer/world/client.ts'
@@ -133,6 +135,15 @@ for (const [obstacle, create] of Object.entries({
     world.request({ type: 'cordon-node', member: 'a', cordoned: true })
     return world
   },
+  'db could not start again on a': () => {
+    const world = new World()
+    const constraints = [{ attribute: 'node.name', operator: '=', value: 'a' }]
+    world.submit('a', { id: 'other', constraints })
+    world.advance(20_000)
+    const neighbours = [{ keep: 'apart', labels: { 'starling/job': 'db' } }]
+    world.submit('a', { id: 'other', constraints, neighbours })
+    return world
+  },
   'needs a node named b': () => new World({ volumes: [cache] }),
 }))
   test(`the advice and the command both say: ${obstacle}`, async () => {
@@ -144,6 +155,19 @@ for (const [obstacle, create] of Object.entries({
       assert.not.match(text, '--force')
     }
   })
+
+test('a backup from before a scale-down needs all of its instances', async () => {
+  const world = new World({
+    tasks: [{ name: 'main', process: { command: ['db'] }, handoff: ['move'] }],
+  })
+  const scale = (count) => world.request({ type: 'scale-job', job: 'db', count, ifMatch: null })
+  assert.ok(scale(1).ok)
+  assert.equal(planVolumes(world.view, []).shrinking, ['db'])
+  assert.match(await failureOf(world.restore()), 'starling scale db 2')
+  assert.ok(scale(2).ok)
+  assert.equal(planVolumes(world.view, []).shrinking, [])
+  assert.is(await failureOf(world.restore()), 'succeeded')
+})
 
 test('the advised restore succeeds', async () => {
   const world = new World().lose('b')
