@@ -1,7 +1,7 @@
 /** `node scripts/trial.ts NAME`: see the usage. What is here takes too long for `npm test`. */
 
 import { commandLine, wrongUsage } from './command-line.ts'
-import { trials } from './trials/catalog.ts'
+import { trials } from './qualification/trials.ts'
 
 const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
 

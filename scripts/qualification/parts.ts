@@ -1,7 +1,7 @@
 /** What a release must pass. */
 
-import { trials } from '../trials/catalog.ts'
 import type { Part } from './qualification.ts'
+import { trials } from './trials.ts'
 
 /** Each commit gets new seeds, and a second run gets the same ones. */
 export function partsOf(commit: string): Part[] {
