@@ -229,6 +229,7 @@ export class OwnVolumes {
       const { successor, leftBehindAt = 0 } = body
       if (successor === undefined || body.slot !== slot || body.isOfNode) continue
       if (this.#context.read(kinds.volume.key(successor.member, successor.volume))) continue
+      if (this.#known.wasRemoved(successor.member, successor.volume)) continue
       if (this.#known.isDeleted(member, id) || this.#known.isSuperseded(body)) continue
       if (now < this.#context.toNow(leftBehindAt) + this.#successorWaitMs) return successor.volume
     }
