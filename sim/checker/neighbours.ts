@@ -10,6 +10,7 @@ import type { Machine } from '../machine/machine.ts'
 import type { BegunTask, TaskWatcher } from '../machine/task-watcher.ts'
 import type { Simulator } from '../simulator/simulator.ts'
 
+export type Instance = Pick<BegunTask, 'allocation' | 'job' | 'slot'>
 type Submitted = Pick<JobSpec, 'id' | 'neighbours'> & Partial<Pick<JobSpec, 'labels'>>
 
 export class NeighbourChecker implements TaskWatcher {
@@ -22,7 +23,7 @@ export class NeighbourChecker implements TaskWatcher {
   }
 
   onBegun(machine: Machine, { allocation, job, slot }: BegunTask): void {
-    const rival = rivalOn(machine, { job, slot }, (id) => this.#specs.get(id))
+    const rival = rivalAmong(machine.runtime.running(), { job, slot }, (id) => this.#specs.get(id))
     if (rival !== undefined)
       this.#violations.push(
         `neighbours: ${allocation} starts beside ${rival} (at ${machine.nowUs} µs)`,
@@ -36,14 +37,14 @@ export class NeighbourChecker implements TaskWatcher {
   }
 }
 
-/** Returns an allocation on the machine that keeps the slot away. */
-export function rivalOn(
-  { runtime }: Machine,
+/** Returns an allocation of one machine that keeps the slot away. */
+export function rivalAmong(
+  instances: readonly Instance[],
   { job, slot }: Pick<BegunTask, 'job' | 'slot'>,
   specOf: (id: JobId) => Submitted | undefined,
 ): string | undefined {
   const own = specOf(job)
-  return runtime.running().find((task) => {
+  return instances.find((task) => {
     const other = specOf(task.job)
     if (!own || !other || (task.job === job && task.slot === slot)) return false
     return avoids(own, other) || avoids(other, own)

@@ -16,7 +16,7 @@ import type { Machine } from '../machine/machine.ts'
 import { holderOf } from '../machine/readers.ts'
 import type { Tunnels } from '../machine/tunnels.ts'
 import type { Simulator } from '../simulator/simulator.ts'
-import { rivalOn } from './neighbours.ts'
+import { type Instance, rivalAmong } from './neighbours.ts'
 import { measures, type Taken, useOfFolder, useOfSlot } from './quotas.ts'
 
 /** A quarantine that ends within this time is waited for. */
@@ -48,7 +48,11 @@ export class Waiting {
     const all = holders.length > 0 ? holders : this.#simulator.up()
     const view = witness.core.view()
     const isExcluded = (machine: Machine): boolean =>
-      rivalOn(machine, { job: id, slot }, (each) => view.specs(each)?.spec) !== undefined
+      rivalAmong(
+        this.#instancesOn(machine, witness),
+        { job: id, slot },
+        (each) => view.specs(each)?.spec,
+      ) !== undefined
     const machines = all.filter(
       (machine) => !this.#lacksMesh(machine, job) && !hasFullShare(machine),
     )
@@ -88,6 +92,18 @@ export class Waiting {
     if (!view.meshSetting()?.isOn) return isRestricted
     if (!isRestricted && activeSpec.tasks.every(({ ports }) => ports.length === 0)) return false
     return this.#tunnels.isUnable(machine) || view.nodeBody(machine.id)?.lacksBlock === true
+  }
+
+  /** An instance whose restart waits for a quarantine keeps its place. */
+  #instancesOn(machine: Machine, witness: Machine): Instance[] {
+    const own = machine.isUp ? machine.core.view().allocations({ member: machine.id }) : []
+    const held = own.flatMap(({ body: { id, job, slot, state } }) => {
+      if (!isLive(state)) return []
+      const holder = holderOf(this.#simulator, witness, job)
+      const view = holder.core.view().job(job)
+      return view && this.#isQuarantined(view, holder) ? [{ allocation: id, job, slot }] : []
+    })
+    return [...machine.runtime.running(), ...held]
   }
 
   #isQuarantined({ id, activeSpec, quarantine }: JobView, witness: Machine): boolean {

@@ -2,9 +2,14 @@
  * Plays clients that compete for quorum locks, and checks S12: no lock has two holders. A lock is a variable that is
  * created only if it is absent. Its holder releases it by deleting that version.
  */
+
+import type { MemberId } from '../../protocol/base/id.ts'
+import { majorityOf } from '../../protocol/base/majority.ts'
 import type { Random } from '../../protocol/base/random.ts'
-import type { DiskLosses } from '../machine/disk-losses.ts'
+import { votersKey } from '../../protocol/placement/strict/voters.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import type { Machine } from '../machine/machine.ts'
+import type { Simulator } from '../simulator/simulator.ts'
 import { trackedPrefix } from './writer.ts'
 
 interface Holder {
@@ -13,6 +18,7 @@ interface Holder {
   readonly sentUs: number
   readonly grantedUs: number
   readonly copies: number
+  readonly voters: readonly MemberId[]
 }
 
 const quorumWrite = { type: 'set-variables', quorum: 'required', copies: null } as const
@@ -22,13 +28,13 @@ const requestsPerLock = 12
 export class Locks {
   readonly violations: string[] = []
   granted = 0
-  readonly #losses: DiskLosses
+  readonly #simulator: Simulator
   readonly #random: Random
   readonly #holders = new Map<string, Holder>()
   #requests = 0
 
-  constructor(losses: DiskLosses, random: Random) {
-    this.#losses = losses
+  constructor(simulator: Simulator, random: Random) {
+    this.#simulator = simulator
     this.#random = random
   }
 
@@ -53,10 +59,7 @@ export class Locks {
       this.granted++
       const grantedUs = machine.nowUs
       const rival = this.#holders.get(name)
-      if (
-        rival !== undefined &&
-        this.#losses.hasKeptQuorum(rival.sentUs, rival.grantedUs, rival.copies)
-      )
+      if (rival !== undefined && this.#hasKeptQuorum(rival))
         this.violations.push(
           `S12: ${name} has two holders, at ${rival.node} and ${node} (${rival.grantedUs} and ${grantedUs} µs)`,
         )
@@ -66,7 +69,21 @@ export class Locks {
         sentUs,
         grantedUs,
         copies: reply.copies,
+        voters: votersOf(machine),
       })
     })
   }
+
+  /** The condition of S12. Once all nodes have agreed, the lock no longer depends on the voters that granted it. */
+  #hasKeptQuorum({ sentUs, grantedUs, copies, voters }: Holder): boolean {
+    const { diskLosses, byId } = this.#simulator
+    const lost = voters.filter((member) => byId.get(member)?.isDestroyed).length
+    const isQuorumLost = lost > 0 && voters.length - lost < majorityOf(voters.length)
+    if (isQuorumLost && diskLosses.agreedUs < grantedUs) return false
+    return diskLosses.hasKeptQuorum(sentUs, grantedUs, copies)
+  }
+}
+
+function votersOf({ core }: Machine): readonly MemberId[] {
+  return kinds.voters.read(core.view().record(votersKey)?.body ?? null)?.members ?? []
 }

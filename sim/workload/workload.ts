@@ -89,7 +89,7 @@ export class Workload {
       this.#after(delayUs, run),
     )
     this.writer = new Writer(simulator, random)
-    this.locks = new Locks(simulator.diskLosses, random)
+    this.locks = new Locks(simulator, random)
     this.lookups = new Lookups(simulator, random)
     this.rebalances = new Rebalances(simulator)
     this.frameworks = new PlayedFrameworks(simulator)
