@@ -38,7 +38,7 @@ import { type Owner, TaskGroup } from '../tasks/task-group.ts'
 import type { Ended, Kind } from '../tasks/task-state.ts'
 import type { FoundTasks } from './found-tasks.ts'
 import { PortReservation, wantedPorts } from './port-reservation.ts'
-import { notInTime, Proof } from './proof.ts'
+import { notInTime, Proof, type SteadyClock } from './proof.ts'
 
 /** What the allocation was started for. `spec` is undefined if that is not known any more. */
 interface Version {
@@ -64,14 +64,20 @@ export class AllocationRunner implements Owner {
   #heldBecause: Reason | null = null
 
   /** `writtenAt` is the time of the record that an earlier agent has left. */
-  constructor(body: AllocationBody, { spec, given }: Version, now: Millis, writtenAt = now) {
+  constructor(
+    body: AllocationBody,
+    { spec, given }: Version,
+    clock: SteadyClock,
+    now: Millis,
+    writtenAt = now,
+  ) {
     this.#spec = spec
     this.given = given
     this.#body = body
     this.#tasks = new TaskGroup(this)
     this.#ports = new PortReservation(body.id)
     this.#wasUp = body.state === 'running'
-    this.#proof = new Proof(body, now)
+    this.#proof = new Proof(body, clock, now)
     if (spec !== undefined) this.#stopDelay.noteServices(spec)
     if (body.state === 'stopping') this.stop(plannedEndOf(body), writtenAt)
   }

@@ -82,7 +82,7 @@ export class OwnAllocations {
   readonly addresses: OwnAddresses
   readonly handoffs: Handoffs
   readonly #init: OwnAllocationsInit
-  readonly #claims: SlotClaims
+  readonly claims: SlotClaims
   readonly #earlierEnds: EarlierEnds
   readonly #beginRequests: BeginRequests
   /** The allocation that issued each effect without an answer. */
@@ -95,7 +95,7 @@ export class OwnAllocations {
 
   constructor(init: OwnAllocationsInit) {
     this.#init = init
-    this.#claims = new SlotClaims(init)
+    this.claims = new SlotClaims(init)
     this.#earlierEnds = new EarlierEnds(init)
     this.records = new OwnRecords(init.context)
     this.volumes = new OwnVolumes(
@@ -122,7 +122,13 @@ export class OwnAllocations {
     const known = { ...found, spec: found.spec ?? (pinned && withLastImages(pinned, body.tasks)) }
     const before = scheduleOfRun(body.job) === undefined ? undefined : bodyBefore(body)
     if (before !== undefined) this.#beginRequests.add(body.id, now + config.unknownMemberMs)
-    const runner = new AllocationRunner(before ?? body, known, now, context.toNow(millisOf(stamp)))
+    const runner = new AllocationRunner(
+      before ?? body,
+      known,
+      context,
+      now,
+      context.toNow(millisOf(stamp)),
+    )
     this.roster.add(runner)
     this.records.restore(body)
     this.#catchUpUntil = now + catchUpMs
@@ -148,11 +154,11 @@ export class OwnAllocations {
     const short = shortage(body.resources, free)
     invariant(short === undefined, `a slot was admitted although the node has too little ${short}`)
     const given = settingsOfAllocation(body, this.#init)
-    const runner = new AllocationRunner(body, { spec, given }, now)
+    const runner = new AllocationRunner(body, { spec, given }, context, now)
     this.roster.add(runner)
     if (job.scheduled !== undefined) this.#beginRequests.add(body.id, now)
     else if (isLastTry(spec, body) && !isAlone(context)) runner.hold(now + config.placementSettleMs)
-    this.#claims.ignore(wanted.ended, body.id, now)
+    this.claims.ignore(wanted.ended, body.id, now)
     this.#process(body.id, now, out)
   }
 
@@ -352,7 +358,7 @@ export class OwnAllocations {
     if (runner.spec && !runner.isStopping)
       this.volumes.supersedeRivals(runner.body, runner.spec, now)
     const isMissing = !runner.isUnobserved && this.records.isMissing(id)
-    if (isMissing || needsConfirming(runner, this.records.isOld(id), this.#init))
+    if (isMissing || needsConfirming(runner, this.records.isOld(id), this.#init, now))
       this.records.writeAgain(runner.body)
     if (isWaiting && !runner.isStopping && !isIsolated) this.#askWitness(runner, now, out)
     const lookAt = lease && renewLease(this.#init.leases, runner, lease, now, out)
@@ -432,7 +438,7 @@ export class OwnAllocations {
     this.#deadlines.clear(body.id)
     this.#beginRequests.forget(body.id)
     this.#init.leases.forget(body.id)
-    this.#claims.forget(body.id)
+    this.claims.forget(body.id)
     this.handoffs.forget(body.id)
     this.pinned.drop(body.id)
     for (const other of this.roster.remove(runner)) this.touch(other.body.id)
@@ -448,7 +454,7 @@ export class OwnAllocations {
     const judgeAgainAt = (at: Millis): void => this.#deadlines.setEarliest(body.id, at)
     const lost = this.roster.review(runner) ?? this.volumes.stopReason(body)
     const own = { body, mayRun: runner.mayRun, isHandingOff: this.handoffs.delaysRemoval(runner) }
-    const planned = this.#claims.stopReason(own, ours, { now, judgeAgainAt })
+    const planned = this.claims.stopReason(own, ours, { now, judgeAgainAt })
     const reason = planned && !this.handoffs.delaysSelfStop(runner, planned, now) ? planned : lost
     if (reason !== undefined) runner.stop({ state: 'complete', reason }, now)
   }

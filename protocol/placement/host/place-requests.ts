@@ -1,7 +1,7 @@
 /** Answers the stewards that ask this member to take a slot, or to stop what runs there. */
 import type { AllocationId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
-import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import { type AllocationBody, isLive } from '../../records/allocation.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { isCurrent } from '../job/job.ts'
 import { versionOf } from '../job/proven-version.ts'
@@ -87,5 +87,5 @@ export function isOutdated(
   if (unlessHealthy && body?.healthy) return true
   const kept = winner === undefined ? undefined : inventory.allocation(winner)
   if (kept === undefined) return false
-  return isEnded(kept.body.state) || inventory.volumes.rankOf(kept) === givenUpRank
+  return !isLive(kept.body.state) || inventory.volumes.rankOf(kept) === givenUpRank
 }

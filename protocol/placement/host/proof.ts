@@ -2,7 +2,8 @@
  * Whether an allocation has proved itself, which means that it was healthy for `update.minHealthyTime` without a
  * restart or a failing check. A program that crashes every three seconds is healthy in between. If that were enough, a
  * bad version would replace all good instances. A service that has not proved itself by `update.healthyDeadline` has
- * failed. The node that runs the allocation measures both times with its own clock.
+ * failed. The node that runs the allocation measures both times with its monotonic clock, because `now` leaps when a
+ * wrong clock is corrected.
  */
 import type { Millis } from '../../base/id.ts'
 import { type AllocationBody, isProven, troubleOf } from '../../records/allocation.ts'
@@ -11,6 +12,9 @@ import { durationMs } from '../../records/job/duration.ts'
 import type { JobSpec } from '../../records/job/job.ts'
 import { minHealthyMs } from '../../records/job/update.ts'
 import type { Reason } from '../../records/reasons.ts'
+import type { PlacementContext } from '../state/context.ts'
+
+export type SteadyClock = Pick<PlacementContext, 'steadyTime'>
 
 /** Why the allocation has failed, with the trouble of one of its tasks. */
 export function notInTime(body: AllocationBody): Reason {
@@ -26,6 +30,7 @@ export function notInTime(body: AllocationBody): Reason {
  * instances again and again.
  */
 export class Proof {
+  readonly #clock: SteadyClock
   readonly #awaitedSince: Millis
   readonly #failures: number
   #healthySince: Millis | undefined
@@ -34,11 +39,12 @@ export class Proof {
   #lapses = 0
 
   /** What had proved itself under an earlier agent still counts, if it is healthy. */
-  constructor(body: AllocationBody, now: Millis) {
-    this.#awaitedSince = now
+  constructor(body: AllocationBody, clock: SteadyClock, now: Millis) {
+    this.#clock = clock
+    this.#awaitedSince = clock.steadyTime(now)
     this.#failures = body.failures
     this.#hasProved = isProven(body)
-    this.#healthySince = this.#hasProved ? 0 : undefined
+    this.#healthySince = this.#hasProved ? Number.NEGATIVE_INFINITY : undefined
   }
 
   /** Whether it has proved itself at some time under this agent, or was proven when the agent started. */
@@ -48,18 +54,19 @@ export class Proof {
 
   /** Has to be called whenever the health changes. Returns true while the allocation counts as proven. */
   isProven(isHealthy: boolean, spec: JobSpec | undefined, now: Millis): boolean {
-    if (!isHealthy) this.#lapse(spec, now)
-    this.#healthySince = isHealthy ? (this.#healthySince ?? now) : undefined
+    const steady = this.#clock.steadyTime(now)
+    if (!isHealthy) this.#lapse(spec, steady)
+    this.#healthySince = isHealthy ? (this.#healthySince ?? steady) : undefined
     const provenAt = this.#provenAt(spec)
-    if (provenAt === undefined || now < provenAt) return false
+    if (provenAt === undefined || steady < provenAt) return false
     this.#hasProved = true
-    this.#provenSince ??= now
+    this.#provenSince ??= steady
     return true
   }
 
-  #lapse(spec: JobSpec | undefined, now: Millis): void {
+  #lapse(spec: JobSpec | undefined, steady: Millis): void {
     if (this.#provenSince === undefined) return
-    const wasSoon = now - this.#provenSince < durationMs(spec?.restart.window ?? '0s')
+    const wasSoon = steady - this.#provenSince < durationMs(spec?.restart.window ?? '0s')
     this.#lapses = wasSoon ? this.#lapses + 1 : 0
     this.#provenSince = undefined
   }
@@ -67,14 +74,16 @@ export class Proof {
   /** True if the deadline has passed. An allocation that is healthy by then gets the time that it still needs. */
   isLate(spec: JobSpec | undefined, now: Millis): boolean {
     const failsAt = this.#healthySince === undefined ? this.#failsAt(spec) : undefined
-    return failsAt !== undefined && now >= failsAt
+    return failsAt !== undefined && this.#clock.steadyTime(now) >= failsAt
   }
 
   /** When `isProven` or `isLate` may turn true. */
   deadline(spec: JobSpec | undefined, now: Millis): Millis | undefined {
-    if (this.#healthySince === undefined) return this.#failsAt(spec)
+    const steady = this.#clock.steadyTime(now)
     const provenAt = this.#provenAt(spec)
-    return provenAt !== undefined && now < provenAt ? provenAt : undefined
+    if (provenAt !== undefined && steady >= provenAt) return undefined
+    const at = provenAt ?? this.#failsAt(spec)
+    return at === undefined ? undefined : now + at - steady
   }
 
   #provenAt(spec: JobSpec | undefined): Millis | undefined {

@@ -157,11 +157,12 @@ export function needsConfirming(
   { body, spec, isUnobserved, isStopping }: AllocationRunner,
   isOld: boolean,
   sources: RivalSources,
+  now: Millis,
 ): boolean {
   // A system job has the same slot on each node.
   if (isUnobserved || isStopping || spec?.type === 'system') return false
   const { inventory, reconnected } = sources
   const stamp = inventory.allocation(body.id)?.stamp ?? 0
-  const waits = (rival: Placed) => isOld || reconnected?.isOlderThanReturn(stamp, rival.member)
+  const waits = (rival: Placed) => isOld || reconnected?.mayBeDoubtedBy(rival, stamp, now)
   return rivalsOf(body, sources).some(waits)
 }

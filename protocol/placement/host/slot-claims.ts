@@ -74,6 +74,13 @@ export class SlotClaims {
     this.#saidEnded.set(id, { ids, until: now + this.#init.config.placementSettleMs })
   }
 
+  /** Whether a steward's request to stop the allocation for `winner` is left to `#settled`, which waits for news. */
+  decidesAlone(body: AllocationBody, winner: AllocationId | undefined): boolean {
+    if (winner === undefined || !this.#givesWayAt.has(body.id) || !isProven(body)) return false
+    const kept = this.#init.inventory.allocation(winner)
+    return kept !== undefined && kept.body.createdStamp < body.createdStamp
+  }
+
   forget(id: AllocationId): void {
     this.#saidEnded.delete(id)
     this.#waves.forget(id)

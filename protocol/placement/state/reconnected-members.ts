@@ -20,14 +20,14 @@ const marginMs = 1000
 const recheckMs = 5000
 
 export class ReconnectedMembers {
-  readonly #context: Pick<PlacementContext, 'self' | 'toNow' | 'read'>
+  readonly #context: Pick<PlacementContext, 'self' | 'toNow' | 'read' | 'stamp'>
   readonly #gone = new SparseSet<MemberId>()
   readonly #returnedAt = new SparseMap<MemberId, Millis>()
   /** Members whose allocations were known before they were, and when they appeared. Null until then. */
   readonly #metAt = new SparseMap<MemberId, Millis | null>()
   #startedAt: Millis = Number.NEGATIVE_INFINITY
 
-  constructor(context: Pick<PlacementContext, 'self' | 'toNow' | 'read'>) {
+  constructor(context: Pick<PlacementContext, 'self' | 'toNow' | 'read' | 'stamp'>) {
     this.#context = context
   }
 
@@ -84,12 +84,20 @@ export class ReconnectedMembers {
     if (returnedAt === undefined) return undefined
     const until = returnedAt + believedAfterMs
     if (now >= until) this.#returnedAt.delete(member)
-    return now < until && this.isOlderThanReturn(stamp, member) ? until : undefined
+    const isOlder = this.#context.toNow(millisOf(stamp)) < returnedAt - marginMs
+    return now < until && isOlder ? until : undefined
   }
 
-  /** Whether something was written before the member came back. */
-  isOlderThanReturn(stamp: Stamp, member: MemberId): boolean {
-    const returnedAt = this.#returnedAt.get(member)
-    return returnedAt !== undefined && this.#context.toNow(millisOf(stamp)) < returnedAt - marginMs
+  /**
+   * Whether the rival's host may doubt our record with this stamp, and would believe a new one. Two members can notice
+   * each other seconds apart. Each writes its record again then, so a much newer rival shows that ours came too early.
+   */
+  mayBeDoubtedBy(rival: Placed, stamp: Stamp, now: Millis): boolean {
+    const returnedAt = this.#returnedAt.get(rival.member)
+    if (returnedAt === undefined || !this.hasJustReturned(rival.member, now)) return false
+    const isTooEarly = (own: Stamp): boolean =>
+      this.#context.toNow(millisOf(own)) < returnedAt ||
+      millisOf(own) < millisOf(rival.stamp) - marginMs
+    return isTooEarly(stamp) && !isTooEarly(this.#context.stamp(now))
   }
 }
