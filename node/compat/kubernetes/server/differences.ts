@@ -49,7 +49,9 @@ export async function differencesThrough(
 
 function deletion(earlier: Held, held: Held | undefined, now: Stamp): WatchEvent[] {
   if (isSameObject(earlier, held)) return []
-  return [{ type: 'DELETED', object: shown(earlier, Math.max(now, versionOf(earlier) + 1)) }]
+  // The deletion came before the creation of a successor with the same name.
+  const deletedAt = held === undefined ? now : Math.min(now, versionOf(held) - 1)
+  return [{ type: 'DELETED', object: shown(earlier, Math.max(deletedAt, versionOf(earlier) + 1)) }]
 }
 
 function update(earlier: Held | undefined, held: Held): WatchEvent[] {

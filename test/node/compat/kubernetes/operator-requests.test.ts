@@ -188,6 +188,28 @@ inWorld(
   },
 )
 
+inWorld('a deletion has a lower version than the successor with that name', async (world, must) => {
+  const labels = { app: 'db' }
+  const template = { metadata: { labels }, spec: pod('db').spec }
+  await must('POST', '/apis/apps/v1/namespaces/shop/statefulsets', {
+    ...named('db'),
+    spec: { serviceName: 'db', selector: { matchLabels: labels }, template },
+  })
+  pass(world, 5000)
+  const path = `${shop}/pods`
+  const { metadata } = await must('GET', path)
+  const [{ body }] = world.cluster.view().allocations()
+  world.cluster.apply({ type: 'stop-allocation', allocation: body.id })
+  pass(world, 10_000)
+  const query = `watch=1&timeoutSeconds=1&resourceVersion=${metadata.resourceVersion}`
+  const response = await fetch(`${world.url}${path}?${query}`)
+  pass(world, 2000)
+  const [deleted, added] = (await response.text()).split('\n', 2).map((line) => JSON.parse(line))
+  assert.equal([deleted.type, added.type], ['DELETED', 'ADDED'])
+  const versionOf = ({ object }) => Number(object.metadata.resourceVersion)
+  assert.ok(versionOf(deleted) < versionOf(added))
+})
+
 inWorld('a pod is not ready in the event of its deletion', async (world, must) => {
   await must('POST', `${shop}/pods`, pod('a'))
   world.cluster.settle()
