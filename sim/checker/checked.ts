@@ -1,6 +1,6 @@
 /** What the checkers see of a cluster. The simulator is such a one, and `scripts/soak` makes one of real agents. */
 
-import type { JobId, MemberId } from '../../protocol/base/id.ts'
+import type { AllocationId, JobId, MemberId } from '../../protocol/base/id.ts'
 import type { JobSpec } from '../../protocol/records/job/job.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { RunningTask, TaskRuntime } from '../machine/runtime.ts'
@@ -19,6 +19,7 @@ export interface CheckedView {
   digest(): string
   memberState(member: MemberId): string | undefined
   jobs(): readonly CheckedJob[]
+  allocation?(id: AllocationId): { readonly isCurrent: boolean } | undefined
 }
 
 /** What runs on a machine, whatever its agent says. */

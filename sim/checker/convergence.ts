@@ -101,6 +101,24 @@ function* systemDivergences(
       yield `S4: ${id} runs twice on ${machine.id}`
 }
 
+/** An instance that differs in more than its image needs a rollout, which may wait like any placement. */
+function* imageDivergences(
+  cluster: CheckedCluster,
+  { id, activeSpec }: CheckedJob,
+  tasks: readonly CheckedTask[],
+  mayWait: MayWait,
+): Iterable<string> {
+  const images = activeSpec?.tasks.map(({ docker }) => docker?.image)
+  for (const { allocation, image } of tasks) {
+    if (image === undefined || images?.includes(image)) continue
+    const needsRollout = cluster
+      .up()
+      .some(({ core }) => core.view().allocation?.(allocation)?.isCurrent === false)
+    if (!needsRollout || !tasks.some(({ slot }) => mayWait(id, slot)))
+      yield `S4: ${allocation} still runs the image ${image}`
+  }
+}
+
 function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine, mayWait: MayWait) {
   const running = new Map<string, CheckedTask[]>()
   for (const machine of cluster.machines)
@@ -117,10 +135,7 @@ function* countDivergences(cluster: CheckedCluster, witness: CheckedMachine, may
     running.delete(job.id)
     if (job.spec.type === 'system') yield* systemDivergences(cluster, job)
     if (job.spec.type !== 'service') continue
-    const images = job.activeSpec?.tasks.map(({ docker }) => docker?.image)
-    for (const { allocation, image } of tasks)
-      if (image !== undefined && !images?.includes(image))
-        yield `S4: ${allocation} still runs the image ${image}`
+    yield* imageDivergences(cluster, job, tasks, mayWait)
     const isTooMany = tasks.length > slots.size || tasks.some(({ slot }) => slot >= job.count)
     const wanted = Array.from({ length: job.count }, (_, slot) => slot)
     if (isTooMany || wanted.some((slot) => !slots.has(slot) && !mayWait(job.id, slot)))
