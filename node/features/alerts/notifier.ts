@@ -47,6 +47,8 @@ export class Notifier {
   readonly #open: OpenAlerts
   /** Since when this agent has seen each change that is not sent yet. */
   #dueSince = new Map<string, number>()
+  /** The problems of the last run, and earlier ones that may recur. */
+  #seen = new Map<string, Finding>()
   #repeatAt = 0
   #ranAt = 0
 
@@ -71,6 +73,7 @@ export class Notifier {
     const current = new Map(
       [...problems.justFailed(), ...listed].map((each) => [keyOf(each), each]),
     )
+    this.#keepRecurring(current, before, receivers)
     const isDue = (change: string, waitMs: number): boolean => {
       this.#dueSince.set(change, before.get(change) ?? now)
       return now >= this.#dueSince.get(change)! + waitMs + rank * takeoverMs
@@ -83,6 +86,18 @@ export class Notifier {
     }
     await Promise.all(receivers.map(notify))
     this.#ranAt = timers.now()
+  }
+
+  #keepRecurring(
+    current: ReadonlyMap<string, Finding>,
+    dueSince: ReadonlyMap<string, number>,
+    receivers: readonly Receiver[],
+  ): void {
+    const recurring = [...this.#seen].filter(([, each]) => this.#init.problems.mayRecur(each))
+    this.#seen = new Map([...recurring, ...current])
+    for (const [key] of recurring)
+      for (const change of receivers.map(({ name }) => `+${name} ${key}`))
+        if (dueSince.has(change)) this.#dueSince.set(change, dueSince.get(change)!)
   }
 
   /** Older agents send nothing, and one with a full disk could not tell the others what it has sent. */

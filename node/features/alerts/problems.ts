@@ -88,6 +88,12 @@ export class Problems {
     return view.time() < deployment.submittedAt + updateMs
   }
 
+  /** A service in a crash loop is healthy for moments. Its outage counts on until an instance is stable. */
+  mayRecur({ cause, job }: Finding): boolean {
+    const found = cause === 'job-down' ? this.#sources.view().job(job!) : undefined
+    return found !== undefined && found.troubled > 0 && found.proven === 0
+  }
+
   /** A problem can leave the list while it lasts: a restart hides it, or its node no longer reports. */
   isOver({ cause, job, node }: Finding): boolean {
     const view = this.#sources.view()

@@ -54,6 +54,19 @@ test('a failed release is told, although the next one follows at once', async ()
   await expect('+version-failed web', '-version-failed web')
 })
 
+test('a crash loop is told, although each outage is short', async () => {
+  const { world, expect } = await cluster()
+  const restart = { attempts: 100, delay: '10s', delayMax: '10s' }
+  world.agents.submit('n1', web(['sleep', '1'], { restart, update: {} }))
+  await expect()
+  for (let i = 0; i < 8; i++) {
+    const [{ member, body }] = world.agents.core('n1').view().allocations({ job: 'web' })
+    world.agents.exit(member, body.id, 1)
+    await world.advance(16_000)
+  }
+  await expect('+job-down web', '-job-down web')
+})
+
 test('a new service that waits for its migration is not down', async () => {
   const { world, expect } = await cluster()
   world.agents.submit('n1', { id: 'migrate', type: 'batch', tasks: web(['serve']).tasks })
