@@ -114,13 +114,17 @@ export class KeptRoom {
     return numberedPorts(spec, slot, this.#sources.inventory.allocationsOf(id))
   }
 
-  /** A slot that waits for something else, such as another job or its quota, keeps no room. One that backs off does. */
+  /**
+   * A slot that waits for something else, such as another job or its quota, keeps no room. One that backs off or is
+   * being restored does.
+   */
   #isWanted({ job, slot, member, forRevert }: BoundSlot): boolean {
     if (forRevert !== undefined) return true
     const { inventory } = this.#sources
     if (isMisplaced(job.spec, member, inventory.node(member))) return false
     const use = useOf(slotResources(job.spec))
     if (beyondLimit({ job: job.id, slot, use }, () => noUse, this.#sources)) return false
+    if (inventory.volumes.restoreOf(job.id) !== undefined) return true
     const last = ofSlot(inventory.allocationsOf(job.id), slot).at(-1)?.body.state
     if (job.spec.type === 'service' && (last === 'failed' || last === 'stopping')) return true
     const isWanted = this.#wanted.get(job.id) ?? this.#asking.wantedSlot(job) !== undefined

@@ -6,7 +6,7 @@ import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { byTerms } from '../../../../protocol/placement/state/job-index.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { idProblem } from '../../../../protocol/records/job/job-id.ts'
-import { sharedVolumes } from '../../../../protocol/records/job/volume.ts'
+import { keptVolumes, sharedVolumes } from '../../../../protocol/records/job/volume.ts'
 import {
   previousOwner,
   restoredVolumesMax,
@@ -52,7 +52,7 @@ export function planRestore(view: ClusterView, job: string, saved: readonly Save
     stale: ownedBy(stagingOwner(job)),
     nodes: view.nodes().filter(({ state, body }) => isPresent(state) && body !== undefined),
   }
-  const obstacles = [...obstaclesOf(facts), ...removedInstances(facts)]
+  const obstacles = [...obstaclesOf(facts), ...removedInstances(facts), ...renamedVolumes(facts)]
   if (obstacles.length > 0) return { obstacles, nodes: [] }
   const chosen = chooseNodes(facts)
   const nodes = chosen.filter((each) => typeof each !== 'string')
@@ -92,6 +92,18 @@ function removedInstances({ view, job, saved, held }: Facts): string[] {
   if (count >= needed) return []
   return [
     `the backup has its data on ${needed} instances: run \`starling scale ${job} ${needed}\` first`,
+  ]
+}
+
+/** The job would start with an empty volume, and leave the restored one unused. */
+function renamedVolumes({ spec, saved }: Facts): string[] {
+  if (spec === undefined) return []
+  const used = keptVolumes(spec).map(({ name }) => name)
+  const unused = saved.find(({ name }) => !used.includes(name))
+  const empty = used.find((name) => saved.every((each) => each.name !== name))
+  if (unused === undefined || empty === undefined) return []
+  return [
+    `the backup has the volume ${unused.name}, but the job now uses ${empty}: roll the job back, or ${inPlace}`,
   ]
 }
 

@@ -27,7 +27,14 @@ import { decrypted, filesOf, itemsOf, type Restorable } from '../state/items.ts'
 import { documentsOf, type Schedule } from './documents.ts'
 import type { Progress } from './progress.ts'
 import { brief, type Outcome } from './status.ts'
-import { isInUse, isLive, missesSnapshot, planVolumes, type VolumePlan } from './volume-plan.ts'
+import {
+  isInUse,
+  isLive,
+  missesSnapshot,
+  planVolumes,
+  scaledSince,
+  type VolumePlan,
+} from './volume-plan.ts'
 
 const checkMs = 30_000
 const emptyArchive = Buffer.alloc(10_240)
@@ -113,6 +120,8 @@ export class Upload {
     const plan = planVolumes(backend.view(), this.#schedule.exclude)
     const files = await this.#saveFiles(items)
     await this.#saveVolumes(plan)
+    for (const job of scaledSince(plan, backend.view()))
+      this.#problems.push(`${job} was scaled during the backup, so its data may be incomplete`)
     const index: Index = {
       format: 'starling-bucket-backup/1',
       id,

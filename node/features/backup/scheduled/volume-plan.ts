@@ -2,6 +2,7 @@
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
+import { kinds } from '../../../../protocol/records/kinds.ts'
 import { jobOfOwner } from '../../../../protocol/records/restore.ts'
 import { nameOfVolume } from '../bucket/index-file.ts'
 import { isNamedBy } from '../state/items.ts'
@@ -17,6 +18,8 @@ export interface VolumePlan {
   readonly restoring: string[]
   /** These jobs have an unfinished scale-down, so data may be moving between their volumes. */
   readonly shrinking: string[]
+  /** For each job that moves data when it is scaled: a text that changes then. */
+  readonly sizes: ReadonlyMap<string, string>
 }
 
 export function planVolumes(view: ClusterView, exclude: readonly string[]): VolumePlan {
@@ -36,13 +39,26 @@ export function planVolumes(view: ClusterView, exclude: readonly string[]): Volu
     .filter((each) => isWanted(each, view) && !isReplicated(each))
   const isBeingRemoved = ({ awaitsHandoff, job, slot }: VolumeView): boolean =>
     awaitsHandoff === true && slot >= (view.specs(job)?.count || Number.POSITIVE_INFINITY)
+  const single = current.filter((each) => !isReplicated(each))
+  const moving = single.filter(({ awaitsHandoff }) => awaitsHandoff)
   return {
     restoring: view.restores().map(({ job }) => job),
     shrinking: [...new Set(current.filter(isBeingRemoved).map(({ job }) => job))],
-    single: current.filter((each) => !isReplicated(each)),
+    sizes: new Map(moving.map(({ job }) => [job, sizeOf(job, view)])),
+    single,
     replicated: [...groups.values()].filter(([first]) => isReplicated(first!)),
     unavailable: [...new Map(unavailable.map((each) => [nameOfVolume(each), each])).values()],
   }
+}
+
+/** Data of these jobs may have moved from a volume that was not saved yet to one that was. */
+export function scaledSince({ sizes }: VolumePlan, view: ClusterView): string[] {
+  return [...sizes].flatMap(([job, size]) => (size === sizeOf(job, view) ? [] : job))
+}
+
+/** The stamp also shows a count that was changed and changed back. */
+function sizeOf(job: string, view: ClusterView): string {
+  return `${view.specs(job)?.count} ${view.record(kinds.count.key(job))?.stamp}`
 }
 
 /** Whether its snapshot command cannot run while other instances do. They may have newer data, and rely on this one. */

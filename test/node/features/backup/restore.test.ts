@@ -12,7 +12,7 @@ import {
 import { nameOfVolume } from '../../../../node/features/backup/bucket/index-file.ts'
 import { restoreRoutes } from '../../../../node/features/backup/restore/routes.ts'
 import { ended, restorableVolumes } from '../../../../node/features/backup/scheduled/status.ts'
-import { planVolumes } from '../../../../node/features/backup/scheduled/volume-plan.ts'
+import { planVolumes, scaledSince } from '../../../../node/features/backup/scheduled/volume-plan.ts'
 import { restoreAdvice } from '../../../../node/features/backup/words.ts'
 import { unusedVolumeId } from '../../../../node/features/volumes/import-route.ts'
 import { clientFor } from '../../../../scripts/controller-fuzzer/world/client.ts'
@@ -144,6 +144,12 @@ for (const [obstacle, create] of Object.entries({
     world.submit('a', { id: 'other', constraints, neighbours })
     return world
   },
+  'the backup has the volume data, but the job now uses store': () => {
+    const world = new World()
+    world.submit('a', { id: 'db', constraints: apart, volumes: [{ ...data, name: 'store' }] })
+    world.advance(60_000)
+    return world
+  },
   'needs a node named b': () => new World({ volumes: [cache] }),
 }))
   test(`the advice and the command both say: ${obstacle}`, async () => {
@@ -161,12 +167,24 @@ test('a backup from before a scale-down needs all of its instances', async () =>
     tasks: [{ name: 'main', process: { command: ['db'] }, handoff: ['move'] }],
   })
   const scale = (count) => world.request({ type: 'scale-job', job: 'db', count, ifMatch: null })
+  const begun = planVolumes(world.view, [])
+  assert.equal(scaledSince(begun, world.view), [])
   assert.ok(scale(1).ok)
   assert.equal(planVolumes(world.view, []).shrinking, ['db'])
   assert.match(await failureOf(world.restore()), 'starling scale db 2')
   assert.ok(scale(2).ok)
+  assert.equal(scaledSince(begun, world.view), ['db'])
   assert.equal(planVolumes(world.view, []).shrinking, [])
   assert.is(await failureOf(world.restore()), 'succeeded')
+})
+
+test('a pending job does not take the capacity of a job that is being restored', async () => {
+  const tasks = [{ name: 'main', process: { command: ['x'] }, resources: { cpu: 3000 } }]
+  const world = new World({ tasks })
+  for (const id of ['one', 'two']) world.submit('a', { id, count: 3, tasks })
+  world.advance(20_000)
+  await world.restore()
+  assert.equal(world.outcome(), ['restored data on a', 'restored data on b'])
 })
 
 test('the advised restore succeeds', async () => {
