@@ -3,7 +3,7 @@ import type { MemberId, Millis } from '../../base/id.ts'
 import type { PlannedSlot } from '../../contract/plan.ts'
 import { isLive } from '../../records/allocation.ts'
 import { describeRefusal } from '../fit/feasibility.ts'
-import { isMeantFor } from '../host/admission.ts'
+import { enlargedFor, isMeantFor, isTooSmallFor } from '../host/admission.ts'
 import { isHeld } from '../job/held-instances.ts'
 import { isCurrent } from '../job/job.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
@@ -31,7 +31,8 @@ function fateOn(
     held && (isCurrent(job, held.body) || isHeld(job, held.body))
       ? { ...node, policy: undefined }
       : node
-  const isMeant = job.count > 0 && !isDraining && isMeantFor(job.spec, member, judged, now)
+  const sized = held && !isCurrent(job, held.body) ? enlargedFor(job.spec, judged) : judged
+  const isMeant = job.count > 0 && !isDraining && isMeantFor(job.spec, member, sized, now)
   if (held !== undefined) {
     const from = member
     if (!isMeant) {
@@ -41,12 +42,20 @@ function fateOn(
     }
     if (isCurrent(job, held.body) || isHeld(job, held.body))
       return { ...nothing, action: 'keep', from }
-    return { ...nothing, action: 'replace', from, to: member }
+    const wait = isTooSmallFor(job.spec, node) && waitOn(member, slotSearch)
+    return { ...nothing, action: 'replace', from, to: member, ...wait }
   }
   if (!isMeant) return undefined
+  return { ...nothing, action: 'start', to: member, ...waitOn(member, slotSearch) }
+}
+
+function waitOn(
+  member: MemberId,
+  slotSearch: WhyFacts['slotSearch'],
+): Pick<PlannedSlot, 'waitsFor' | 'cause'> | undefined {
   const candidate = slotSearch.candidate(member)
   const refusal = slotSearch.refusal(candidate)
-  if (refusal === undefined) return { ...nothing, action: 'start', to: member }
+  if (refusal === undefined) return undefined
   const cause = describeRefusal(refusal, candidate, slotSearch.requirements.need)
-  return { ...nothing, action: 'start', to: member, waitsFor: cause.message, cause }
+  return { waitsFor: cause.message, cause }
 }

@@ -210,11 +210,31 @@ function refusalOfPorts(
  * Returns why a system job that runs here has to stop. A lack of room does not count, because the job has its room
  * already. Neither does an engine that is away for a moment, nor a policy, which only decides what starts.
  */
-export function ineligibility(spec: JobSpec, own: OwnState, now: Millis): Reason | undefined {
+export function ineligibility(
+  spec: JobSpec,
+  isUpdate: boolean,
+  own: OwnState,
+  now: Millis,
+): Reason | undefined {
   if (own.isDraining) return { code: 'node-draining', message: 'the node is draining' }
   const node: NodeBody = { ...own.node, runtimes: ['process', 'docker'], policy: undefined }
-  const free = own.node.capacity
+  const free = (isUpdate ? enlargedFor(spec, node) : node).capacity
   return refusalOfSpec(spec, { ...own, node, free, hostPorts: () => noPorts }, now)
+}
+
+/** The node as if it were large enough for the job. A node that is too small for an update keeps the old version. */
+export function enlargedFor(spec: JobSpec, node: NodeBody): NodeBody {
+  const need = slotResources(spec)
+  const lacking = (['cpu', 'memory', 'disk'] as const).filter(
+    (each) => need[each] > node.capacity[each],
+  )
+  if (lacking.length === 0) return node
+  const enlarged = Object.fromEntries(lacking.map((each) => [each, need[each]]))
+  return { ...node, capacity: { ...node.capacity, ...enlarged } }
+}
+
+export function isTooSmallFor(spec: JobSpec, node: NodeBody | undefined): boolean {
+  return node !== undefined && enlargedFor(spec, node) !== node
 }
 
 /** A healthy instance of a system job is not stopped for a version that would find no room. */

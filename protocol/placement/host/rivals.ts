@@ -18,6 +18,7 @@ import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { ReconnectedMembers } from '../state/reconnected-members.ts'
+import { isTooSmallFor } from './admission.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 
 export interface RivalSources {
@@ -113,7 +114,8 @@ export function isSystemTurn(
   const isReaddressed =
     inventory.mesh.setting && ((placed: Placed) => awaitsAddresses(job, placed, inventory))
   const allocations = inventory.allocationsOf(job.id)
-  const canChange = (member: MemberId): boolean => !hasFullDisk(inventory.node(member))
+  const canChange = (member: MemberId): boolean =>
+    !hasFullDisk(inventory.node(member)) && !isTooSmallFor(job.spec, inventory.node(member))
   return isTurnOf(context.self, job, allocations, isHere, parallel, isReaddressed, canChange)
 }
 

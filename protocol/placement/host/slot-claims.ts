@@ -34,7 +34,7 @@ export interface SlotClaimsInit extends RivalSources {
   readonly quarantines: Quarantines
   readonly hooks: {
     /** Returns why a system job may not run on this node, or undefined when it may. */
-    ineligible(spec: JobSpec, now: Millis): Reason | undefined
+    ineligible(spec: JobSpec, isUpdate: boolean, now: Millis): Reason | undefined
     /** Whether the node would have room for this version once the allocation has ended. */
     fitsInstead(spec: JobSpec, body: AllocationBody): boolean
     /** By when all tasks have to stop, because the agent is about to end. Undefined while it stays. */
@@ -111,7 +111,7 @@ export class SlotClaims {
       job,
       isHandingOff,
       isJobGone: this.#unknownJobs.isGone(body.job, judgement),
-      ineligible: isSystem ? hooks.ineligible(job.spec, now) : undefined,
+      ineligible: isSystem ? hooks.ineligible(job.spec, !isCurrent(job, body), now) : undefined,
       winner: this.#settled(winner, body, judgement),
       hasOldAddresses,
       isTurn:
