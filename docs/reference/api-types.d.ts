@@ -749,6 +749,7 @@ export interface Schemas {
       meshPort?: { number: number; udp?: boolean }
       listen?: number
       weight?: number
+      drainTimeout?: string
       sessionAffinity?: "client-ip"
       nodePort?: number
       routes?: ReadonlyArray<{
@@ -1302,6 +1303,7 @@ export interface Schemas {
           meshPort?: { number: number; udp?: boolean }
           listen?: number
           weight?: number
+          drainTimeout?: string
           sessionAffinity?: "client-ip"
           nodePort?: number
           routes?: ReadonlyArray<{
@@ -1832,6 +1834,7 @@ export interface Schemas {
         meshPort?: { number: number; udp?: boolean }
         listen?: number
         weight?: number
+        drainTimeout?: string
         sessionAffinity?: "client-ip"
         nodePort?: number
         routes?: ReadonlyArray<{
@@ -2484,6 +2487,7 @@ export interface Schemas {
         meshPort?: { number: number; udp?: boolean }
         listen?: number
         weight?: number
+        drainTimeout?: string
         sessionAffinity?: "client-ip"
         nodePort?: number
         routes?: ReadonlyArray<{
@@ -4683,6 +4687,7 @@ export interface Schemas {
           meshPort?: { number: number; udp?: boolean }
           listen?: number
           weight?: number
+          drainTimeout?: string
           sessionAffinity?: "client-ip"
           nodePort?: number
           routes?: ReadonlyArray<{

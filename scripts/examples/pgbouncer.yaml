@@ -21,7 +21,7 @@ tasks:
           {{- end }}
       - path: users.txt
         template: true
-        onChange: restart
+        onChange: nothing
         text: |
           "postgres" "{{ {starling.secret.postgres-password} | replaceAll "\"" "\"\"" }}"
       - path: pgbouncer.ini
@@ -32,7 +32,7 @@ tasks:
           listen_port = {starling.port.postgres}
           unix_socket_dir =
           auth_type = scram-sha-256
-          auth_file = users.txt
+          auth_file = loaded-users.txt
           pool_mode = transaction
           server_login_retry = 1
           ; A machine that has died closes no connection.
@@ -45,12 +45,16 @@ tasks:
         text: |
           until cat databases.ini > loaded.ini && grep -q host= loaded.ini; do sleep 1; done
           last=$(cat loaded.ini)
+          # PostgreSQL takes a new password when its primary restarts, so PgBouncer takes it only then.
+          umask 077
+          load_users() { cat users.txt > next-users.txt && mv next-users.txt loaded-users.txt; }
+          load_users
           # A primary leaves its service 2 s before it stops. USR1 pauses PgBouncer, HUP reloads it, and USR2 resumes it.
           while sleep 0.2; do
             now=$(cat databases.ini)
             case $now in
               "$last") ;;
-              *host=*) echo "$now" > loaded.ini && kill -HUP $$ && sleep 0.2 && kill -USR2 $$ ;;
+              *host=*) echo "$now" > loaded.ini && load_users && kill -HUP $$ && sleep 0.2 && kill -USR2 $$ ;;
               *) kill -USR1 $$ ;;
             esac
             last=$now

@@ -14,6 +14,15 @@ interface Services {
   readonly items: { endpoints: { host: string; port: number; healthy: boolean }[] }[]
 }
 
+async function healthyEndpoint(agent) {
+  const listed = async () =>
+    (await agent.get<Services>('/v1/services')).items
+      .flatMap(({ endpoints }) => endpoints)
+      .find(({ healthy }) => healthy)
+  await until(async () => (await listed()) !== undefined, 'it is listed', 60_000)
+  return await listed()
+}
+
 late(
   'an instance that has left its service serves a client on 127.0.0.1 that hears of it late',
   async () => {
@@ -28,12 +37,7 @@ late(
       }
       const job = { id: 'web', tasks: [task], services: [{ name: 'web', port: 'http' }] }
       assert.is((await agent.request('POST', '/v1/jobs', job)).status, 201)
-      const listed = async () =>
-        (await agent.get<Services>('/v1/services')).items
-          .flatMap(({ endpoints }) => endpoints)
-          .find(({ healthy }) => healthy)
-      await until(async () => (await listed()) !== undefined, 'it is listed', 60_000)
-      const { host, port } = (await listed())!
+      const { host, port } = await healthyEndpoint(agent)
       const failures: string[] = []
       const staleUntil = performance.now() + listAgeMs
       await agent.request('POST', '/v1/jobs/web/scale', { count: 0 })
@@ -51,5 +55,28 @@ late(
     }
   },
 )
+
+late('drainTimeout stops an instance whose request would never be answered', async () => {
+  const cluster = await LocalCluster.start({ agents: 1 })
+  try {
+    const agent = cluster.agents[0]!
+    const task = {
+      name: 'server',
+      process: { command: [process.execPath, '-e', server.replace('answer.end()', '{}')] },
+      ports: [{ name: 'http' }],
+      checks: [{ type: 'tcp', port: 'http', interval: '1s' }],
+      stopGrace: '2m',
+    }
+    const services = [{ name: 'web', port: 'http', drainTimeout: '0s' }]
+    await agent.request('POST', '/v1/jobs', { id: 'web', tasks: [task], services })
+    const { host, port } = await healthyEndpoint(agent)
+    const outcome = fetch(`http://${host}:${port}/`).catch(() => 'closed')
+    await agent.request('POST', '/v1/jobs/web/scale', { count: 0 })
+    await until(() => agent.taskPids().length === 0, 'it ends before stopGrace', 60_000)
+    assert.is(await outcome, 'closed')
+  } finally {
+    await cluster.stop()
+  }
+})
 
 late.run()

@@ -2,6 +2,7 @@
 import type { StopTask } from '../../../protocol/contract/effect.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { AllocationBody } from '../../../protocol/records/allocation.ts'
+import { durationMs } from '../../../protocol/records/job/duration.ts'
 import type { JobSpec } from '../../../protocol/records/job/job.ts'
 import { portInside } from '../../../protocol/records/job/service.ts'
 import { isWish } from '../../../protocol/routing/wish.ts'
@@ -25,7 +26,15 @@ export async function awaitClients(
   const containers = separatePids(body)
   const called = { ports: Object.values(body.ports), containers }
   const mayBeConnected = delayMs === 0 || (await untilUncalled(called, delayMs))
-  if (drains && mayBeConnected) await untilAnswered(await servedPorts(body, spec), graceMs)
+  if (drains && mayBeConnected)
+    await untilAnswered(await servedPorts(body, spec), drainLimitMs(spec, graceMs))
+}
+
+function drainLimitMs(spec: JobSpec | undefined, graceMs: number): number {
+  const limits = (spec?.services ?? []).map(({ drainTimeout }) =>
+    drainTimeout === undefined ? graceMs : durationMs(drainTimeout),
+  )
+  return limits.length === 0 ? graceMs : Math.min(graceMs, Math.max(...limits))
 }
 
 /**

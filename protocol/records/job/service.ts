@@ -174,6 +174,12 @@ export const serviceSchema = object({
     optional(integer(1, 65_535)),
     3,
   ),
+  drainTimeout: described(
+    'How long a stopping instance waits for open requests, at most its `stopGrace`. That is also the default. ' +
+      'Of several services, the longest counts.',
+    optional(duration),
+    '5s',
+  ),
   sessionAffinity: described(
     'Keeps a client on one instance. Default: least-connections load balancing.',
     optional(

@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-13
+version: 18.6-14
 description: PostgreSQL, with optional replicas and automatic failover
 licence: PostgreSQL
 options:
@@ -29,6 +29,7 @@ values:
   # 1, or 3 that vote.
   instances: { sum: [1, { least: [2, { sum: [replicas, replicas] }] }] }
   replicated: { whether: replicas }
+  alone: { not: replicas }
   handoff: { file: handoff.py }
   drain: { file: drain.sh }
   release: { file: release-lock.py }
@@ -52,7 +53,10 @@ jobs:
           replicated: "{package.replicated}",
         },
       ]
-    services: [{ name: "{package.base}", port: postgres, listen: 5432 }]
+    services:
+      - { if: alone, name: "{package.base}", port: postgres, listen: 5432 }
+      # No replica takes over while the primary waits for a long query. drain.sh gives transactions their time.
+      - { if: replicas, name: "{package.base}", port: postgres, listen: 5432, drainTimeout: 0s }
     tasks:
       - name: server
         artifacts:
