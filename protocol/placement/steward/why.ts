@@ -17,6 +17,7 @@ import type { Reason } from '../../records/reasons.ts'
 import type { Move } from '../../records/rebalance.ts'
 import type { Contest } from '../contention/contest.ts'
 import { describeRefusal } from '../fit/feasibility.ts'
+import { isTooSmallFor } from '../host/admission.ts'
 import { nameOfNewest } from '../job/deployment.ts'
 import { holdOf, isHeld } from '../job/held-instances.ts'
 import type { Job } from '../job/job.ts'
@@ -280,6 +281,8 @@ function systemNote(facts: WhyFacts): Reason | undefined {
   if (held.length > 0) return holdOf(job, held.length)
   const awaited = waitsFor(job, allocations)
   const values = newValuesFor(facts)
+  const tooSmall = awaited === undefined ? tooSmallNode(facts) : undefined
+  if (tooSmall !== undefined) return tooSmall
   if (awaited === undefined)
     return values === undefined
       ? undefined
@@ -289,6 +292,16 @@ function systemNote(facts: WhyFacts): Reason | undefined {
   const trouble = whyNotHealthy(body)?.message ?? 'not healthy for long enough yet'
   const what = values === undefined ? '' : ` of ${values}`
   const message = `the rollout${what} is waiting: ${node} has version ${body.version}: ${trouble}`
+  return { code: 'rollout-waiting', message }
+}
+
+function tooSmallNode({ job, allocations, slotSearch }: WhyFacts): Reason | undefined {
+  const node = allocations
+    .filter((each) => isLiveOne(each) && !isHashOf(job, each.body.specHash))
+    .map(({ member }) => slotSearch.candidate(member).node)
+    .find((each) => isTooSmallFor(job.spec, each))
+  if (node === undefined) return undefined
+  const message = `the rollout is waiting: ${node.name} is too small for version ${job.version}`
   return { code: 'rollout-waiting', message }
 }
 

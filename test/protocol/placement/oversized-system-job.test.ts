@@ -27,6 +27,7 @@ for (const [cpu, expected] of [
     assert.equal(agents.running('logs'), expected)
     const { count, proven } = view.job('logs')
     assert.equal([count, proven], [3, expected.filter((each) => each === 'new').length])
+    assert.match(view.why('logs').note, 'is too small')
     assert.match(planned.waitsFor, 'cpu')
   })
 
