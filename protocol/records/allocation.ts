@@ -114,6 +114,8 @@ export interface AllocationBody {
   readonly isStandby?: boolean
   /** It was healthy once and then was not any more. Older agents do not write it. */
   readonly wasHealthy?: boolean
+  /** It was proven when it was stopped. Older agents do not write it. */
+  readonly wasProven?: boolean
   /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
   readonly isStrict?: boolean
   /** The voter lists on which its lease depends. Older agents do not write it. */
@@ -332,6 +334,7 @@ const allocationFields: Schema<AllocationBody> = object(
     proven: optional(boolean()),
     isStandby: optional(boolean()),
     wasHealthy: optional(boolean()),
+    wasProven: optional(boolean()),
     isStrict: optional(boolean()),
     voters: optional(leaseVotersSchema),
     preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),

@@ -148,7 +148,8 @@ export class Quarantines {
     if (isTrusted(job) || isGivenUp(job)) return clear
     const losses = [...suspects].flatMap(([allocation, missingSince]) => {
       const placed = inventory.allocation(allocation)
-      return placed && isOfVersion(job, placed) ? this.#lossesOf(placed, missingSince, now) : []
+      const counts = placed && isOfVersion(job, placed) && !this.#isExcused(job, placed)
+      return counts ? this.#lossesOf(placed, missingSince, now) : []
     })
     return judge({
       job,
@@ -270,6 +271,17 @@ export class Quarantines {
       if (lost?.body.slot === passed.body.slot && beganAt(lost.body) < beganAt(passed.body))
         this.#drop(id, allocation)
     }
+  }
+
+  /** The same from the records, for a member that has restarted or has not seen that instance pass. */
+  #isExcused(job: Job, { body: lost }: Placed): boolean {
+    if (job.spec.type !== 'service' || fallbackOf(job) !== undefined) return false
+    return ofSlot(this.#init.inventory.allocationsOf(lost.job), lost.slot).some(
+      (other) =>
+        (hasPassed(other) || other.body.wasProven) &&
+        isOfVersion(job, other) &&
+        beganAt(lost) < beganAt(other.body),
+    )
   }
 
   #lossesOf(placed: Placed, missingSince: Millis, now: Millis): Loss[] {
