@@ -6,7 +6,11 @@ import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import { byTerms } from '../../../../protocol/placement/state/job-index.ts'
 import type { JobSpec } from '../../../../protocol/records/job/job.ts'
 import { idProblem } from '../../../../protocol/records/job/job-id.ts'
-import { keptVolumes, sharedVolumes } from '../../../../protocol/records/job/volume.ts'
+import {
+  keptVolumes,
+  sharedVolumes,
+  type VolumeSpec,
+} from '../../../../protocol/records/job/volume.ts'
 import {
   previousOwner,
   restoredVolumesMax,
@@ -98,12 +102,20 @@ function removedInstances({ view, job, saved, held }: Facts): string[] {
 /** The job would start with an empty volume, and leave the restored one unused. */
 function renamedVolumes({ spec, saved }: Facts): string[] {
   if (spec === undefined) return []
-  const used = keptVolumes(spec).map(({ name }) => name)
-  const unused = saved.find(({ name }) => !used.includes(name))
-  const empty = used.find((name) => saved.every((each) => each.name !== name))
+  const label = ({ name, keep = 'slot' }: Pick<VolumeSpec, 'name' | 'keep'>): string =>
+    keep === 'slot' ? name : `${name} (keep: ${keep})`
+  const restored = saved.map(({ name, isOfNode }) =>
+    label({ name, keep: isOfNode ? 'node' : 'slot' }),
+  )
+  const namesakes = (spec.volumes ?? []).filter(({ name }) =>
+    saved.some((each) => each.name === name),
+  )
+  const used = [...keptVolumes(spec), ...namesakes].map(label)
+  const unused = restored.find((each) => !used.includes(each))
+  const empty = used.find((each) => !restored.includes(each))
   if (unused === undefined || empty === undefined) return []
   return [
-    `the backup has the volume ${unused.name}, but the job now uses ${empty}: roll the job back, or ${inPlace}`,
+    `the backup has the volume ${unused}, but the job now uses ${empty}: roll the job back, or ${inPlace}`,
   ]
 }
 

@@ -150,6 +150,12 @@ for (const [obstacle, create] of Object.entries({
     world.advance(60_000)
     return world
   },
+  'the job now uses data (keep: none)': () => {
+    const world = new World()
+    world.submit('a', { id: 'db', constraints: apart, volumes: [{ ...data, keep: 'none' }] })
+    world.advance(60_000)
+    return world
+  },
   'needs a node named b': () => new World({ volumes: [cache] }),
 }))
   test(`the advice and the command both say: ${obstacle}`, async () => {
@@ -185,6 +191,13 @@ test('a pending job does not take the capacity of a job that is being restored',
   world.advance(20_000)
   await world.restore()
   assert.equal(world.outcome(), ['restored data on a', 'restored data on b'])
+})
+
+test('a restore is refused if the volume now belongs to its node', async () => {
+  const world = new World()
+  world.submit('a', { id: 'db', constraints: apart, volumes: [{ ...data, keep: 'node' }] })
+  world.advance(60_000)
+  assert.match(await failureOf(world.restore()), 'the job now uses data (keep: node)')
 })
 
 test('the advised restore succeeds', async () => {
