@@ -71,7 +71,7 @@ late('drainTimeout stops an instance whose request would never be answered', asy
     await agent.request('POST', '/v1/jobs', { id: 'web', tasks: [task], services })
     const { host, port } = await healthyEndpoint(agent)
     const outcome = fetch(`http://${host}:${port}/`).catch(() => 'closed')
-    await agent.request('POST', '/v1/jobs/web/scale', { count: 0 })
+    await agent.request('DELETE', '/v1/jobs/web')
     await until(() => agent.taskPids().length === 0, 'it ends before stopGrace', 60_000)
     assert.is(await outcome, 'closed')
   } finally {

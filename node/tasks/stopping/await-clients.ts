@@ -26,8 +26,8 @@ export async function awaitClients(
   const containers = separatePids(body)
   const called = { ports: Object.values(body.ports), containers }
   const mayBeConnected = delayMs === 0 || (await untilUncalled(called, delayMs))
-  if (drains && mayBeConnected)
-    await untilAnswered(await servedPorts(body, spec), drainLimitMs(spec, graceMs))
+  const limitMs = drainLimitMs(spec ?? view.stoppedJob(body.job)?.spec, graceMs)
+  if (drains && mayBeConnected) await untilAnswered(await servedPorts(body, spec), limitMs)
 }
 
 function drainLimitMs(spec: JobSpec | undefined, graceMs: number): number {
