@@ -22,7 +22,7 @@ import { addressBook } from '../discovery/address-book.ts'
 import type { AddressRange } from '../discovery/address-range.ts'
 import type { Membership } from '../membership/membership.ts'
 import { firmBoundsOf, viewQuotas } from '../placement/contention/quota-view.ts'
-import { isMisplaced } from '../placement/fit/feasibility.ts'
+import { isMisplaced, isTooSmallFor } from '../placement/fit/feasibility.ts'
 import { isMeantFor } from '../placement/host/admission.ts'
 import { completeSlots, failedForGood } from '../placement/job/batch.ts'
 import { type BatchEnd, endOfBatch } from '../placement/job/batch-end.ts'
@@ -420,7 +420,8 @@ function viewJob(job: Job, sources: Sources): JobView {
   const { live, healthy } = summary
   const complete = countComplete(job, placed)
   const count = isSystem
-    ? Math.max(live, nodesOf(job, sources)) || missingNodesOf(job, sources)
+    ? Math.max(live, nodesOf(job, sources) || outgrownNodesOf(job, sources)) ||
+      missingNodesOf(job, sources)
     : job.count
   const end = endOfBatch(job, (time) => sources.time() >= time)
   const failed =
@@ -482,6 +483,16 @@ function nodesOf({ count, spec }: Job, { membership, placement, time }: Sources)
     if (node === undefined || inventory.isDraining(member)) return false
     return isMeantFor(spec, member, node, time())
   }).length
+}
+
+/** While no node is large enough for an update, the nodes that ran the job still count. */
+function outgrownNodesOf(job: Job, { placement: { inventory }, shards }: Sources): number {
+  if (job.count === 0) return 0
+  return countSlots(job, inventory.allocationsOf(job.id), ({ member }) => {
+    const node = inventory.node(member)
+    if (shards.isLost(member) || inventory.isDraining(member)) return false
+    return isTooSmallFor(job.spec, node) && !isMisplaced(job.spec, member, node)
+  })
 }
 
 /** A system job whose nodes have all failed is down. With a count of 0 it would look healthy. */

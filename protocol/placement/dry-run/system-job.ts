@@ -1,17 +1,33 @@
 /** What a change of a system job would do on each node. Each is judged by the rules by which it judges itself. */
+
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { PlannedSlot } from '../../contract/plan.ts'
 import { isLive } from '../../records/allocation.ts'
-import { describeRefusal } from '../fit/feasibility.ts'
-import { enlargedFor, isMeantFor, isTooSmallFor } from '../host/admission.ts'
+import { describeRefusal, isMisplaced, isTooSmallFor, portIsTaken } from '../fit/feasibility.ts'
+import { isMeantFor } from '../host/admission.ts'
 import { isHeld } from '../job/held-instances.ts'
 import { isCurrent } from '../job/job.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
 import type { Inventory } from '../state/inventory.ts'
+import { portOfOtherJob } from '../state/numbered-ports.ts'
 import type { WhyFacts } from '../steward/why.ts'
 
 export function dryRunSystemJob(facts: WhyFacts, inventory: Inventory, now: Millis): PlannedSlot[] {
-  return facts.ring.members.flatMap((member) => fateOn(member, facts, inventory, now) ?? [])
+  const fates = facts.ring.members.flatMap((member) => fateOn(member, facts, inventory, now) ?? [])
+  if (facts.job.count === 0 || fates.some(({ action }) => action !== 'stop')) return fates
+  return fates.map((fate) => waitForSize(fate.from!, facts, inventory) ?? fate)
+}
+
+/** While no node can run the new version, those that are only too small keep the old one. */
+function waitForSize(
+  member: MemberId,
+  { job: { spec }, slotSearch }: WhyFacts,
+  inventory: Inventory,
+): PlannedSlot | undefined {
+  const node = inventory.node(member)
+  if (inventory.isDraining(member) || isMisplaced(spec, member, node)) return undefined
+  if (!isTooSmallFor(spec, node)) return undefined
+  return { ...nothing, action: 'replace', from: member, to: member, ...waitOn(member, slotSearch) }
 }
 
 const nothing = { slot: 0, from: undefined, to: undefined, because: undefined, waitsFor: undefined }
@@ -31,8 +47,7 @@ function fateOn(
     held && (isCurrent(job, held.body) || isHeld(job, held.body))
       ? { ...node, policy: undefined }
       : node
-  const sized = held && !isCurrent(job, held.body) ? enlargedFor(job.spec, judged) : judged
-  const isMeant = job.count > 0 && !isDraining && isMeantFor(job.spec, member, sized, now)
+  const isMeant = job.count > 0 && !isDraining && isMeantFor(job.spec, member, judged, now)
   if (held !== undefined) {
     const from = member
     if (!isMeant) {
@@ -42,7 +57,9 @@ function fateOn(
     }
     if (isCurrent(job, held.body) || isHeld(job, held.body))
       return { ...nothing, action: 'keep', from }
-    const wait = isTooSmallFor(job.spec, node) && waitOn(member, slotSearch)
+    const port = portOfOtherJob(job.spec, member, inventory)
+    const cause = port === undefined ? undefined : portIsTaken(port)
+    const wait = cause && { waitsFor: cause.message, cause }
     return { ...nothing, action: 'replace', from, to: member, ...wait }
   }
   if (!isMeant) return undefined

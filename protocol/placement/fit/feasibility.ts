@@ -135,7 +135,7 @@ export function requirementsOf(
   if (spec.tasks.some((task) => task.docker !== undefined)) runtimes.push('docker')
   return {
     spec,
-    need: add(slotResources(spec), spaceOf(keptVolumes(spec))),
+    need: needOf(spec),
     runtimes,
     wishes: wishesOfJob(spec),
     groups,
@@ -166,6 +166,20 @@ export function refusalOf(
     shortage(requirements.need, candidate.free) ??
     deviceShortage(requirements.need, candidate.free, candidate.node?.devices)
   )
+}
+
+function needOf(spec: JobSpec): Resources {
+  return add(slotResources(spec), spaceOf(keptVolumes(spec)))
+}
+
+export function lacksRoom(spec: JobSpec, free: Resources, node: NodeBody): boolean {
+  const need = needOf(spec)
+  return (shortage(need, free) ?? deviceShortage(need, free, node.devices)) !== undefined
+}
+
+/** Whether an instance would not fit even if the node were empty. */
+export function isTooSmallFor(spec: JobSpec, node: NodeBody | undefined): boolean {
+  return node !== undefined && lacksRoom(spec, node.capacity, node)
 }
 
 /** Returns the first constraint that forbids the candidate. */

@@ -12,7 +12,7 @@ import { remembered } from '../../base/remembered.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
 import { allocationIdOf } from '../../records/job/job-id.ts'
-import { add, noResources, type Resources, shortage } from '../../records/job/resources.ts'
+import { add, noResources, type Resources } from '../../records/job/resources.ts'
 import type { NodeBody } from '../../records/node.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Succession } from '../../records/rebalance.ts'
@@ -20,6 +20,7 @@ import type { WriteClass } from '../../records/write-class.ts'
 import { withChosenGpu } from '../fit/devices.ts'
 import {
   describeRefusal,
+  lacksRoom,
   noStateRoom,
   portIsTaken,
   refusalOf,
@@ -210,36 +211,21 @@ function refusalOfPorts(
  * Returns why a system job that runs here has to stop. A lack of room does not count, because the job has its room
  * already. Neither does an engine that is away for a moment, nor a policy, which only decides what starts.
  */
-export function ineligibility(
-  spec: JobSpec,
-  isUpdate: boolean,
-  own: OwnState,
-  now: Millis,
-): Reason | undefined {
+export function ineligibility(spec: JobSpec, own: OwnState, now: Millis): Reason | undefined {
   if (own.isDraining) return { code: 'node-draining', message: 'the node is draining' }
   const node: NodeBody = { ...own.node, runtimes: ['process', 'docker'], policy: undefined }
-  const free = (isUpdate ? enlargedFor(spec, node) : node).capacity
+  const free = own.node.capacity
   return refusalOfSpec(spec, { ...own, node, free, hostPorts: () => noPorts }, now)
 }
 
-/** The node as if it were large enough for the job. A node that is too small for an update keeps the old version. */
-export function enlargedFor(spec: JobSpec, node: NodeBody): NodeBody {
-  const need = slotResources(spec)
-  const lacking = (['cpu', 'memory', 'disk'] as const).filter(
-    (each) => need[each] > node.capacity[each],
-  )
-  if (lacking.length === 0) return node
-  const enlarged = Object.fromEntries(lacking.map((each) => [each, need[each]]))
-  return { ...node, capacity: { ...node.capacity, ...enlarged } }
-}
-
-export function isTooSmallFor(spec: JobSpec, node: NodeBody | undefined): boolean {
-  return node !== undefined && enlargedFor(spec, node) !== node
-}
-
 /** A healthy instance of a system job is not stopped for a version that would find no room. */
-export function fitsInstead(spec: JobSpec, old: AllocationBody, { free }: OwnState): boolean {
-  return !old.healthy || shortage(slotResources(spec), add(free, old.resources)) === undefined
+export function fitsInstead(
+  spec: JobSpec,
+  old: AllocationBody,
+  { free, volumes, node }: OwnState,
+): boolean {
+  const room = add(add(free, old.resources), volumes.heldBy(spec, old))
+  return !old.healthy || !lacksRoom(spec, room, node)
 }
 
 /** Whether a system job is meant to run on the node. The node need not have room for it now. */

@@ -89,7 +89,7 @@ export class Host {
       hooks: {
         capacity: () => this.#node.capacity,
         leavesAt: () => this.#leavesAt,
-        ineligible: (spec, isUpdate, now) => ineligibility(spec, isUpdate, ownState(), now),
+        ineligible: (spec, now) => ineligibility(spec, ownState(), now),
         fitsInstead: (spec, body) => fitsInstead(spec, body, ownState()),
         ended: (body, now) => this.#jobs.onEnded(body, now),
       },

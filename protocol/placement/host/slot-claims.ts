@@ -2,6 +2,7 @@
  * Whether an allocation of this member keeps its slot. The facts are gathered here, and `stopReason` in self-stop.ts
  * judges them. Some facts change with time alone, so a time is given at which to judge again.
  */
+
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
@@ -14,6 +15,7 @@ import { isCurrent, type Job } from '../job/job.ts'
 import { refusalToRestart, reviewMs } from '../quarantine/gate.ts'
 import type { Quarantines } from '../quarantine/quarantines.ts'
 import { needsProof } from '../state/duplicate.ts'
+import { portOfOtherJob } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 import {
@@ -34,7 +36,7 @@ export interface SlotClaimsInit extends RivalSources {
   readonly quarantines: Quarantines
   readonly hooks: {
     /** Returns why a system job may not run on this node, or undefined when it may. */
-    ineligible(spec: JobSpec, isUpdate: boolean, now: Millis): Reason | undefined
+    ineligible(spec: JobSpec, now: Millis): Reason | undefined
     /** Whether the node would have room for this version once the allocation has ended. */
     fitsInstead(spec: JobSpec, body: AllocationBody): boolean
     /** By when all tasks have to stop, because the agent is about to end. Undefined while it stays. */
@@ -95,7 +97,7 @@ export class SlotClaims {
     ours: readonly AllocationBody[],
     judgement: Judgement,
   ): Reason | undefined {
-    const { inventory, context, hooks, quarantines } = this.#init
+    const { inventory, context, quarantines } = this.#init
     const { now } = judgement
     const job = inventory.job(body.job)
     const isSystem = job?.spec.type === 'system'
@@ -111,7 +113,7 @@ export class SlotClaims {
       job,
       isHandingOff,
       isJobGone: this.#unknownJobs.isGone(body.job, judgement),
-      ineligible: isSystem ? hooks.ineligible(job.spec, !isCurrent(job, body), now) : undefined,
+      ineligible: isSystem ? this.#ineligible(job, body, judgement) : undefined,
       winner: this.#settled(winner, body, judgement),
       hasOldAddresses,
       isTurn:
@@ -160,10 +162,30 @@ export class SlotClaims {
     return undefined
   }
 
+  /** A node that is too small for an update keeps the old version until the new one is proven on another node. */
+  #ineligible(
+    job: Job,
+    body: AllocationBody,
+    { now, judgeAgainAt }: Judgement,
+  ): Reason | undefined {
+    const { hooks, inventory } = this.#init
+    const reason = hooks.ineligible(job.spec, now)
+    if (reason?.code !== 'insufficient-resources' || isCurrent(job, body)) return reason
+    const others = inventory.allocationsOf(job.id)
+    if (others.some((each) => isProven(each.body) && isCurrent(job, each.body))) return reason
+    judgeAgainAt(now + reviewMs)
+    return undefined
+  }
+
   /** A node keeps its old instance of a system job while the new version is quarantined. */
   #isTurn(job: Job, body: AllocationBody, { now, judgeAgainAt }: Judgement): boolean {
     const { hooks, quarantines, inventory, context } = this.#init
-    if (!hooks.fitsInstead(job.spec, body)) return false
+    const lacksPort =
+      body.healthy && portOfOtherJob(job.spec, context.self, inventory) !== undefined
+    if (lacksPort || !hooks.fitsInstead(job.spec, body)) {
+      judgeAgainAt(now + reviewMs)
+      return false
+    }
     if (inventory.networking.needsOf(job.spec)?.refusalOf(context.self)) return false
     const { type } = quarantines.standingOf(job.id, now)
     if (type === 'clear') return isSystemTurn(job, this.#init)

@@ -4,8 +4,11 @@
  * port. An hour after the end of an allocation its record is forgotten, but a volume remembers the numbers. Agents
  * of one machine share its ports. Where a new instance could only go to one of them, the old one stops first.
  */
-import type { AllocationBody } from '../../records/allocation.ts'
+import type { MemberId } from '../../base/id.ts'
+import { type AllocationBody, isLive } from '../../records/allocation.ts'
 import { fixedPorts, type JobSpec, stablePortNames } from '../../records/job/job.ts'
+import { isCurrent } from '../job/job.ts'
+import type { Inventory } from './inventory.ts'
 import type { Placed } from './placed.ts'
 import { ofSlot } from './placed-list.ts'
 
@@ -32,4 +35,20 @@ export function numberedPorts(
   allocations: readonly Placed[],
 ): number[] {
   return [...fixedPorts(spec), ...Object.values(stablePorts(spec, slot, allocations))]
+}
+
+/** A fixed port of the job that another job keeps on the node. One that an update is about to free does not count. */
+export function portOfOtherJob(
+  spec: JobSpec,
+  member: MemberId,
+  inventory: Pick<Inventory, 'allocationsOn' | 'job'>,
+): number | undefined {
+  const keeps = ({ body }: Placed, port: number): boolean => {
+    if (body.job === spec.id || !isLive(body.state)) return false
+    const other = Object.values(body.ports).includes(port) ? inventory.job(body.job) : undefined
+    return other !== undefined && (isCurrent(other, body) || fixedPorts(other.spec).includes(port))
+  }
+  return fixedPorts(spec).find((port) =>
+    inventory.allocationsOn(member).some((each) => keeps(each, port)),
+  )
 }

@@ -3,6 +3,7 @@
  * with the reason. If all members that could take it have lately declined, it is reported with the time of the next
  * attempt.
  */
+
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
@@ -12,7 +13,7 @@ import { Contest } from '../contention/contest.ts'
 import { type Asking, KeptRoom } from '../contention/kept-room.ts'
 import { isBeyondLimit } from '../contention/permits.ts'
 import type { Scarcity } from '../contention/scarcity.ts'
-import { refusalOf, type SlotRequirements } from '../fit/feasibility.ts'
+import { portIsTaken, refusalOf, type SlotRequirements } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
@@ -22,7 +23,7 @@ import type { CandidateSearch } from '../search/candidate-search.ts'
 import { CapacityIndex } from '../search/capacity-index.ts'
 import { SlotSearch } from '../search/slot-search.ts'
 import type { MemberStatus } from '../state/member-status.ts'
-import { numberedPorts } from '../state/numbered-ports.ts'
+import { numberedPorts, portOfOtherJob } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import type { PlacementRing } from '../state/placement-ring.ts'
 import { type BlockedJobs, shapeOf } from './blocked-jobs.ts'
@@ -246,8 +247,9 @@ export class SlotPlacer {
       const isTurn = stopsOld === 'first' || cause === 'leave' || stop.length === 0
       const mayStop = isTurn && barred === undefined && !result.unplaced?.isYielding
       if (mayStop && old !== undefined && this.#stopsNow(wanted, result, slotSearch, evaluation)) {
-        if (cause === 'update' && this.#isBoundToFullDisk(old, result, slotSearch)) {
-          first ??= { slot: wanted.slot, ...heldBack(onlyFullDisks) }
+        const obstacle = cause === 'update' && this.#obstacleAfterStop(old, result, slotSearch)
+        if (obstacle) {
+          first ??= { slot: wanted.slot, ...heldBack(obstacle) }
           continue
         }
         stop.push({ placed: old, reason: reasonOf(cause) })
@@ -355,15 +357,29 @@ export class SlotPlacer {
     return slotSearch.fitsInPlaceOf(old) && !sharesPort(ports, others)
   }
 
-  /** Whether the slot would stay empty without its old allocation, because only nodes with a full disk can take it. */
-  #isBoundToFullDisk(old: Placed, { unplaced }: SlotResult, slotSearch: SlotSearch): boolean {
+  /** Why the slot would stay empty without its old allocation: its only nodes have a full disk, or lack its port. */
+  #obstacleAfterStop(
+    old: Placed,
+    { unplaced }: SlotResult,
+    slotSearch: SlotSearch,
+  ): Reason | undefined {
+    const { inventory } = this.#init
     const { member, body } = old
-    const isFull = (each: MemberId): boolean => hasFullDisk(this.#init.inventory.node(each))
-    if (!isFull(member) && (unplaced !== undefined || slotSearch.fitsInPlaceOf(old))) return false
+    const obstacleOn = (each: MemberId): Reason | undefined => {
+      if (hasFullDisk(inventory.node(each))) return onlyFullDisks
+      const port = portOfOtherJob(slotSearch.requirements.spec, each, inventory)
+      return port === undefined ? undefined : portIsTaken(port)
+    }
+    let obstacle = obstacleOn(member)
+    if (!obstacle && (unplaced !== undefined || slotSearch.fitsInPlaceOf(old))) return undefined
     slotSearch.occupancy.remove(member)
-    const { isEmpty } = slotSearch.search(body.slot, isFull)
+    const { isEmpty } = slotSearch.search(body.slot, (each) => {
+      const found = obstacleOn(each)
+      obstacle ??= found
+      return found !== undefined
+    })
     slotSearch.occupancy.add(member)
-    return isEmpty
+    return isEmpty ? (obstacle ?? onlyFullDisks) : undefined
   }
 
   /**
