@@ -34,7 +34,7 @@ import { neighbourhoodOf } from '../neighbours/neighbourhood.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { MemberStatus } from '../state/member-status.ts'
-import { numberedPorts } from '../state/numbered-ports.ts'
+import { numberedPorts, portOfOtherJob } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import { keyOfSlot, type PlacementRing } from '../state/placement-ring.ts'
 import { mayCreate } from '../volumes/shared-volumes.ts'
@@ -184,6 +184,10 @@ export class SlotSearch {
     const refusal = this.refusal({ ...seen, free: add(seen.free, body.resources) }, body.slot)
     this.occupancy.add(member)
     return refusal === undefined
+  }
+
+  takenPortOn(member: MemberId): number | undefined {
+    return portOfOtherJob(this.requirements.spec, member, this.#init.inventory)
   }
 
   /** Whether another agent of the same machine could take the slot if this allocation gave its ports back. */

@@ -23,7 +23,7 @@ import type { CandidateSearch } from '../search/candidate-search.ts'
 import { CapacityIndex } from '../search/capacity-index.ts'
 import { SlotSearch } from '../search/slot-search.ts'
 import type { MemberStatus } from '../state/member-status.ts'
-import { numberedPorts, portOfOtherJob } from '../state/numbered-ports.ts'
+import { numberedPorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
 import type { PlacementRing } from '../state/placement-ring.ts'
 import { type BlockedJobs, shapeOf } from './blocked-jobs.ts'
@@ -367,7 +367,7 @@ export class SlotPlacer {
     const { member, body } = old
     const obstacleOn = (each: MemberId): Reason | undefined => {
       if (hasFullDisk(inventory.node(each))) return onlyFullDisks
-      const port = portOfOtherJob(slotSearch.requirements.spec, each, inventory)
+      const port = slotSearch.takenPortOn(each)
       return port === undefined ? undefined : portIsTaken(port)
     }
     let obstacle = obstacleOn(member)

@@ -280,8 +280,8 @@ function systemNote(facts: WhyFacts): Reason | undefined {
   if (held.length > 0) return holdOf(job, held.length)
   const awaited = waitsFor(job, allocations)
   const values = newValuesFor(facts)
-  const tooSmall = awaited === undefined ? tooSmallNode(facts) : undefined
-  if (tooSmall !== undefined) return tooSmall
+  const blocked = awaited === undefined ? blockedNode(facts) : undefined
+  if (blocked !== undefined) return blocked
   if (awaited === undefined)
     return values === undefined
       ? undefined
@@ -294,14 +294,20 @@ function systemNote(facts: WhyFacts): Reason | undefined {
   return { code: 'rollout-waiting', message }
 }
 
-function tooSmallNode({ job, allocations, slotSearch }: WhyFacts): Reason | undefined {
-  const node = allocations
-    .filter((each) => isLiveOne(each) && !isHashOf(job, each.body.specHash))
-    .map(({ member }) => slotSearch.candidate(member).node)
-    .find((each) => isTooSmallFor(job.spec, each))
-  if (node === undefined) return undefined
-  const message = `the rollout is waiting: ${node.name} is too small for version ${job.version}`
-  return { code: 'rollout-waiting', message }
+/** Names a node that keeps its old instance because the new version could not start there. */
+function blockedNode({ job, allocations, slotSearch }: WhyFacts): Reason | undefined {
+  for (const placed of allocations) {
+    if (!isLiveOne(placed) || isHashOf(job, placed.body.specHash)) continue
+    const { node } = slotSearch.candidate(placed.member)
+    const port = slotSearch.takenPortOn(placed.member)
+    if (node === undefined || (port === undefined && !isTooSmallFor(job.spec, node))) continue
+    const problem =
+      port === undefined
+        ? `is too small for version ${job.version}`
+        : `uses port ${port} for another job`
+    return { code: 'rollout-waiting', message: `the rollout is waiting: ${node.name} ${problem}` }
+  }
+  return undefined
 }
 
 /** The settings that have changed since the instances began that have to be replaced only for that reason. */

@@ -61,9 +61,10 @@ for (const type of ['system', 'service']) {
   const on = (id, host) => job(`${host}`, port(host), { id, type, constraints, ...volume(10) })
 
   test(`an update of a ${type} job waits for its new port`, () => {
-    const { agents, submit } = clusterWith(on('one', 7001), on('two', 7002))
+    const { agents, submit, view } = clusterWith(on('one', 7001), on('two', 7002))
     submit(on('one', 7002))
     assert.equal(agents.running('one'), ['7001'])
+    assert.match(JSON.stringify(view.why('one')), 'port 7002')
     submit(on('two', 7001))
     assert.equal([agents.running('one'), agents.running('two')], [['7002'], ['7001']])
   })
