@@ -143,7 +143,7 @@ export class Host {
   onStopRequest(request: StopRequest, now: Millis, out: EffectSink): void {
     const runner = this.allocations.roster.get(request.allocation)
     if (isOutdated(request, runner?.body, this.#inventory)) return
-    if (runner && this.allocations.claims.decidesAlone(runner.body, request.winner)) return
+    if (runner && this.allocations.claims.defersStop(runner.body, request.winner, now)) return
     const admitted = runner && this.allocations.handoffs.admit(runner, request, now)
     if (runner !== undefined && admitted !== undefined) {
       runner.stop({ state: 'complete', reason: readReason('stop', admitted) }, now)

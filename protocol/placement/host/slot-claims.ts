@@ -59,6 +59,7 @@ export class SlotClaims {
   >()
   /** For each allocation that has won against a rival: when it gives way, or null while it still wins. */
   readonly #givesWayAt = new SparseMap<AllocationId, Millis | null>()
+  readonly #deferredUntil = new SparseMap<AllocationId, Millis>()
   readonly #unknownJobs: UnknownJobs
   readonly #waves = new StopWaves()
 
@@ -76,16 +77,23 @@ export class SlotClaims {
     this.#saidEnded.set(id, { ids, until: now + this.#init.config.placementSettleMs })
   }
 
-  /** Whether a steward's request to stop the allocation for `winner` is left to `#settled`, which waits for news. */
-  decidesAlone(body: AllocationBody, winner: AllocationId | undefined): boolean {
+  /**
+   * Whether a steward's request to stop the allocation for `winner` waits for news, as in `#settled`. A later request
+   * is obeyed, because this host may not have ranked the two again.
+   */
+  defersStop(body: AllocationBody, winner: AllocationId | undefined, now: Millis): boolean {
     if (winner === undefined || !this.#givesWayAt.has(body.id) || !isProven(body)) return false
     const kept = this.#init.inventory.allocation(winner)
-    return kept !== undefined && kept.body.createdStamp < body.createdStamp
+    if (kept === undefined || kept.body.createdStamp >= body.createdStamp) return false
+    const until = this.#deferredUntil.get(body.id) ?? now + this.#init.config.placementSettleMs
+    this.#deferredUntil.set(body.id, until)
+    return now < until
   }
 
   forget(id: AllocationId): void {
     this.#saidEnded.delete(id)
     this.#waves.forget(id)
+    this.#deferredUntil.delete(id)
     this.#givesWayAt.delete(id)
   }
 
