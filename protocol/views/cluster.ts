@@ -22,7 +22,7 @@ import { addressBook } from '../discovery/address-book.ts'
 import type { AddressRange } from '../discovery/address-range.ts'
 import type { Membership } from '../membership/membership.ts'
 import { firmBoundsOf, viewQuotas } from '../placement/contention/quota-view.ts'
-import { isMisplaced, isTooSmallFor } from '../placement/fit/feasibility.ts'
+import { isMisplaced, isOutgrown } from '../placement/fit/feasibility.ts'
 import { isMeantFor } from '../placement/host/admission.ts'
 import { completeSlots, failedForGood } from '../placement/job/batch.ts'
 import { type BatchEnd, endOfBatch } from '../placement/job/batch-end.ts'
@@ -491,7 +491,7 @@ function outgrownNodesOf(job: Job, { placement: { inventory }, shards }: Sources
   return countSlots(job, inventory.allocationsOf(job.id), ({ member }) => {
     const node = inventory.node(member)
     if (shards.isLost(member) || inventory.isDraining(member)) return false
-    return isTooSmallFor(job.spec, node) && !isMisplaced(job.spec, member, node)
+    return isOutgrown(job.spec, member, node)
   })
 }
 

@@ -3,13 +3,12 @@
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { PlannedSlot } from '../../contract/plan.ts'
 import { isLive } from '../../records/allocation.ts'
-import { describeRefusal, isMisplaced, isTooSmallFor, portIsTaken } from '../fit/feasibility.ts'
+import { describeRefusal, isOutgrown, portIsTaken } from '../fit/feasibility.ts'
 import { isMeantFor } from '../host/admission.ts'
 import { isHeld } from '../job/held-instances.ts'
 import { isCurrent } from '../job/job.ts'
 import { reasonOf } from '../job/stop-reasons.ts'
 import type { Inventory } from '../state/inventory.ts'
-import { portOfOtherJob } from '../state/numbered-ports.ts'
 import type { WhyFacts } from '../steward/why.ts'
 
 export function dryRunSystemJob(facts: WhyFacts, inventory: Inventory, now: Millis): PlannedSlot[] {
@@ -25,8 +24,7 @@ function waitForSize(
   inventory: Inventory,
 ): PlannedSlot | undefined {
   const node = inventory.node(member)
-  if (inventory.isDraining(member) || isMisplaced(spec, member, node)) return undefined
-  if (!isTooSmallFor(spec, node)) return undefined
+  if (inventory.isDraining(member) || !isOutgrown(spec, member, node)) return undefined
   return { ...nothing, action: 'replace', from: member, to: member, ...waitOn(member, slotSearch) }
 }
 
@@ -57,7 +55,7 @@ function fateOn(
     }
     if (isCurrent(job, held.body) || isHeld(job, held.body))
       return { ...nothing, action: 'keep', from }
-    const port = portOfOtherJob(job.spec, member, inventory)
+    const port = slotSearch.takenPortOn(member)
     const cause = port === undefined ? undefined : portIsTaken(port)
     const wait = cause && { waitsFor: cause.message, cause }
     return { ...nothing, action: 'replace', from, to: member, ...wait }

@@ -182,6 +182,11 @@ export function isTooSmallFor(spec: JobSpec, node: NodeBody | undefined): boolea
   return node !== undefined && lacksRoom(spec, node.capacity, node)
 }
 
+/** Whether the node meets the job's constraints, but is too small for it. */
+export function isOutgrown(spec: JobSpec, member: MemberId, node: NodeBody | undefined): boolean {
+  return isTooSmallFor(spec, node) && !isMisplaced(spec, member, node)
+}
+
 /** Returns the first constraint that forbids the candidate. */
 export function brokenBy(
   { spec, groups }: Pick<SlotRequirements, 'spec' | 'groups'>,
