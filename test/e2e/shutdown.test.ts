@@ -8,6 +8,7 @@ import Docker from 'dockerode'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
+import { isRunning } from '../../scripts/testbed/client/shapes.ts'
 import { image, startEngine, whyNoEngine } from '../../scripts/testbed/docker-engine.ts'
 import { enterSealedNetwork } from '../../scripts/testbed/sealed.ts'
 import { skipIf } from '../skip.ts'
@@ -102,9 +103,13 @@ skipIf(whyNoEngine(), test)(
       const tasks = [taskOf('main', container), { ...taskOf('side', container), role: 'sidecar' }]
       await run(agent, { type: 'batch', tasks })
       await until(() => notes() === 'up up', 'the containers run', 60_000)
+      // A container's process runs before Docker lists it, and before the agent knows of its start.
+      await until(() => isRunning(agent, 'db', 1), 'the agent reports both containers', 60_000)
       const docker = new Docker({ socketPath })
-      const [{ Id }] = await docker.listContainers()
-      assert.is((await docker.getContainer(Id).inspect()).Config.StopTimeout, 180)
+      const containers = await docker.listContainers()
+      assert.is(containers.length, 2)
+      for (const { Id } of containers)
+        assert.is((await docker.getContainer(Id).inspect()).Config.StopTimeout, 180)
 
       const socket = connect(join(agent.data, 'engine-stop.sock')).resume()
       socket.write('stop')
