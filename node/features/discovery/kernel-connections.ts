@@ -29,8 +29,7 @@ export interface PassedOn {
 export function connectionsIn(remembered: string, range: AddressRange): PassedOn[] {
   return remembered.split('\n').flatMap((line) => {
     if (!line.includes(' tcp ') || / (SYN_SENT|CLOSE) /.test(line)) return []
-    const fields = [...line.matchAll(/\b(src|dst|sport|dport)=(\S+)/g)].map(([, , value]) => value)
-    const [, called, port, calledPort, host, , hostPort] = fields
+    const [, called, port, calledPort, host, , hostPort] = fieldsOf(line)
     // People have connections of their own to that host.
     if (host === undefined || !range.includes(called!)) return []
     return [
@@ -41,6 +40,11 @@ export function connectionsIn(remembered: string, range: AddressRange): PassedOn
       },
     ]
   })
+}
+
+/** The source, destination and their ports, first of the request and then of the reply. */
+export function fieldsOf(line: string): (string | undefined)[] {
+  return [...line.matchAll(/\b(?:src|dst|sport|dport)=(\S+)/g)].map(([, value]) => value)
 }
 
 /** Ubuntu's kernels lack the file. The program `conntrack` prints the same lines. */

@@ -7,6 +7,7 @@ import { LruMap } from 'toad-cache'
 import { runController } from '../../base/controller/run-controller.ts'
 import { hostState } from '../host-state/host-state.ts'
 import { removeTable } from '../host-state/nftables.ts'
+import { DirectConnections } from './direct-connections.ts'
 import type { Footprint } from './footprint.ts'
 import {
   canEndConnections,
@@ -29,6 +30,7 @@ export class KernelPath {
   #wanted: Rules = new Map()
   /** The node of each address. Connections outlive the entries of the table. */
   readonly #nodes = new LruMap<string>(addressesMax)
+  readonly #direct = new DirectConnections()
   /** Errors of the rules are reported as host state. */
   readonly #controller = runController(
     { name: 'kernel-path', reconcile: () => this.#reconcile() },
@@ -46,6 +48,7 @@ export class KernelPath {
     for (const { ports } of table.services)
       for (const { host, node } of Object.values(ports).flat())
         if (node !== '') this.#nodes.set(host, node)
+    this.#direct.update(table)
     this.#wanted = rulesFor(table)
     this.#controller.enqueue()
   }
@@ -53,8 +56,12 @@ export class KernelPath {
   /** Resolves with the instance of each connection. */
   async instances(): Promise<(Instance & PassedOn)[]> {
     if (this.#controller.isStopped || !(await this.isWorking)) return []
-    const connections = connectionsIn(await trackedConnections(), this.#footprint.range)
-    return connections.map((each) => ({ ...each, node: this.#nodes.get(each.host) ?? '' }))
+    const tracked = await trackedConnections()
+    const forwarded = connectionsIn(tracked, this.#footprint.range)
+    return [
+      ...this.#direct.toDownNodes(tracked),
+      ...forwarded.map((each) => ({ ...each, node: this.#nodes.get(each.host) ?? '' })),
+    ]
   }
 
   /** Does not wait for changes of the rules, which take a while on a busy machine. */

@@ -20,6 +20,7 @@ const ingress = '198.51.100.1'
 let bed: MeshBed
 let tcp: HeldConnection[]
 let others: HeldConnection[]
+let direct: { host: string; port: number }
 let tokens: { task: string; pod: string }
 
 const allFlow = () => Promise.all([...tcp, ...others].map((each) => each.flows()))
@@ -53,8 +54,11 @@ outages.before(async () => {
   for (const host of bed.hosts) await bed.instance(host)
   await bed.allReach()
   tokens = await tokensOf('p2')
+  const { endpoints } = await bed.agent('p1').get('/v1/services/p2-echo')
+  direct = endpoints[0]
   tcp = [
     await bed.hold('p1', 'p2'),
+    await bed.holdAt('p1', direct.host, direct.port),
     await bed.holdAt('p1', await bed.addressOf('sticky'), 7),
     await bed.holdAt('p3', ingress, 7000),
   ]
@@ -122,6 +126,9 @@ outages('they end when the machine dies after its agent', async () => {
   assert.not(tcp.some(({ hasEnded }) => hasEnded))
   bed.net.lose('p2', 100)
   await until(() => tcp.every(({ hasEnded }) => hasEnded), 'the connections end', 20_000)
+  // A new connection fails too. The kernel alone would report ETIMEDOUT after two minutes.
+  const dial = `net.connect(${direct.port}, '${direct.host}').on('error', (e) => console.log(e.code))`
+  assert.is(await bed.on('p1', process.execPath, '-e', dial), 'ECONNABORTED\n')
   bed.net.lose('p2', 0)
 })
 
