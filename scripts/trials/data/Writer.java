@@ -1,38 +1,24 @@
 import java.io.IOException;
 import java.net.URI;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.ArrayList;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
-/** `Writer HDFS_SITE` starts a file each second with Hadoop's own client, until its input ends. See ../client.ts. */
+/** `Writer HDFS_SITE` writes one file after the other with Hadoop's own client, until its input ends. See ../client.ts. */
 public class Writer {
   public static void main(String[] args) throws Exception {
     var config = new Configuration();
     config.addResource(new Path(args[0]));
     config.setInt("ipc.client.rpc-timeout.ms", 1000 * Integer.parseInt(System.getenv("TIMEOUT")));
-    // Each open file reserves a whole block, and the trial's volumes have room for only 16 of the default size.
-    config.set("dfs.blocksize", "1m");
     var files = FileSystem.get(URI.create("hdfs://hdfs"), config, "starling-task");
     var ended = Executors.newSingleThreadExecutor().submit(() -> System.in.read());
-    var confirmed = new ConcurrentLinkedQueue<Integer>();
-    var slowestMs = new AtomicLong();
-    var writers = Executors.newFixedThreadPool(32);
-    for (int next = 0; !ended.isDone(); next++) {
-      int number = next;
-      writers.execute(() -> {
-        long startedAt = System.nanoTime();
-        if (write(files, number)) confirmed.add(number);
-        slowestMs.accumulateAndGet((System.nanoTime() - startedAt) / 1_000_000, Math::max);
-      });
-      Thread.sleep(1000);
+    var confirmed = new ArrayList<Integer>();
+    for (int number = 0; !ended.isDone(); number++) {
+      if (write(files, number)) confirmed.add(number);
+      Thread.sleep(200);
     }
-    writers.shutdown();
-    writers.awaitTermination(10, TimeUnit.MINUTES);
-    System.err.println("the slowest write took " + slowestMs + " ms");
     int lost = 0;
     for (int number : confirmed)
       try (var file = files.open(new Path("/trial/" + number))) {
