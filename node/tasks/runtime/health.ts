@@ -78,6 +78,13 @@ export function nextState(
 const firstDelayMs = 50
 /** Most tasks are up by then, and nobody has to hear how their checks failed before. */
 const patienceMs = 3000
+/** Operators follow an outage by the text of its alert, so that text must stay current. */
+const alertPatienceMaxMs = 60_000
+
+/** The pause after a failing check's next report. Each report writes a replicated record. */
+export function longerPatienceMs(spec: Pick<CheckSpec, 'for'>, beforeMs: number): number {
+  return Math.min(beforeMs * 2, spec.for === 'alert' ? alertPatienceMaxMs : Infinity)
+}
 
 interface Watched {
   readonly ref: TaskRef
@@ -231,7 +238,7 @@ export class CheckMonitor {
 
   #tell(check: Watched, passing: boolean | null, output: string): void {
     check.told = output
-    check.patienceMs = passing ? patienceMs : check.patienceMs * 2
+    check.patienceMs = passing ? patienceMs : longerPatienceMs(check.spec, check.patienceMs)
     check.patientSinceMs = performance.now()
     this.#options.onChange({ ...check.ref, check: check.index, passing, output })
   }

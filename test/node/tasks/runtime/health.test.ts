@@ -8,6 +8,7 @@ import {
   CheckMonitor,
   type CheckMonitorOptions,
   initialState,
+  longerPatienceMs,
   nextState,
 } from '../../../../node/tasks/runtime/health.ts'
 import { RuntimeFailure } from '../../../../node/tasks/runtime/runtime.ts'
@@ -262,6 +263,13 @@ test('runs no more checks at once than it may', async () => {
   await until(() => turns.length === 50 && runs >= 100, 'all of them')
   assert.is(most, 4)
   monitor.close()
+})
+
+test('the text of an alert stays current through a long outage, unlike that of other checks', () => {
+  const afterTenReports = (spec) =>
+    Array.from({ length: 10 }).reduce((ms) => longerPatienceMs(spec, ms), 3000)
+  assert.is(afterTenReports({ for: 'alert' }), 60_000)
+  assert.is(afterTenReports({ for: 'readiness' }), 3_072_000)
 })
 
 test.run()
