@@ -12,12 +12,14 @@ public class Writer {
     var config = new Configuration();
     config.addResource(new Path(args[0]));
     config.setInt("ipc.client.rpc-timeout.ms", 1000 * Integer.parseInt(System.getenv("TIMEOUT")));
+    // Each open file and each pending copy reserves a whole block. The volumes have room for only 16 of the default size.
+    config.set("dfs.blocksize", "1m");
     var files = FileSystem.get(URI.create("hdfs://hdfs"), config, "starling-task");
     var ended = Executors.newSingleThreadExecutor().submit(() -> System.in.read());
     var confirmed = new ArrayList<Integer>();
     for (int number = 0; !ended.isDone(); number++) {
       if (write(files, number)) confirmed.add(number);
-      Thread.sleep(200);
+      Thread.sleep(1000);
     }
     int lost = 0;
     for (int number : confirmed)

@@ -24,6 +24,8 @@ done
   property dfs.namenode.heartbeat.recheck-interval 1000
   # A copy to a DataNode that has stopped is otherwise retried only after 5 to 10 minutes.
   property dfs.namenode.reconstruction.pending.timeout-sec 60
+  # Each DataNode is asked for two copies in each interval. With the default of 3 s, small blocks take hours.
+  property dfs.namenode.redundancy.interval.seconds 1
   if [ -e data-nodes ]; then
     property net.topology.node.switch.mapping.impl Racks
     property dfs.namenode.reject-unresolved-dn-topology-mapping true
