@@ -2,6 +2,7 @@
 
 import type { Millis } from '../../../../protocol/base/id.ts'
 import { type Stamp, stampAt } from '../../../../protocol/base/id.ts'
+import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import { isEqual } from '../../shared/json.ts'
 import { uidOf } from '../../shared/uid.ts'
@@ -22,6 +23,7 @@ import { selects } from '../objects/selectors.ts'
 import { documentOf } from '../store/documents.ts'
 import {
   allocationsOf,
+  displacedNoteOf,
   type Instance,
   instanceOf,
   instancesAt,
@@ -232,10 +234,22 @@ function noteOn(state: State, { instance, object }: HeldPod, changed: Fields, is
       ? uid
       : uidOf(waitingPlace(instance.owner!.job.id, instance.slot).id)
   const metadata = { name, uid: found, labels, annotations, deletionTimestamp }
-  return state.put(documentOf('pods', instance), {
-    object: { apiVersion: 'v1', kind: object.kind, metadata },
-    isHidden,
-  })
+  const note = { object: { apiVersion: 'v1', kind: object.kind, metadata }, isHidden }
+  return [
+    ...keepEarlierNote(state, instance, found),
+    ...state.put(documentOf('pods', instance), note),
+  ]
+}
+
+/** An earlier pod of this name may return with its node. It must then still be deleted, or have its labels. */
+function keepEarlierNote(state: State, instance: Instance, uid: string): DocumentChange[] {
+  const note = state.documents.get(documentOf('pods', instance))?.content()
+  const earlier = note?.object.metadata.uid
+  if (note === undefined || earlier === uid) return []
+  const isKnown = allocationsOf(state, instance.job.id).some(
+    ({ body }) => uidOf(body.id) === earlier,
+  )
+  return isKnown ? state.put(displacedNoteOf(instance, earlier), note) : []
 }
 
 /** The note makes the pod `Terminating` at once, so the next eviction counts it as gone. */

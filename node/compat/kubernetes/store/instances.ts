@@ -225,9 +225,16 @@ function withNote(
   const uid = origin?.kind === 'Pod' ? uidOn(movedTo, origin.uid) : uidOf(place.id)
   if (owner?.object.kind === 'Pod')
     return { ...named, owner, job, slot: place.slot, uid, note: undefined, written: owner.written }
-  const stored = state.documents.get(documentOf('pods', named))
-  const note = stored?.content().object.metadata.uid === uid ? stored.content() : undefined
-  return { ...named, owner, job, slot: place.slot, uid, note, written: note ? stored!.stamp : 0 }
+  const byName = state.documents.get(documentOf('pods', named))
+  const isOwn = byName?.content().object.metadata.uid === uid
+  const stored = isOwn ? byName : state.documents.get(displacedNoteOf(named, uid))
+  const note = stored?.content()
+  return { ...named, owner, job, slot: place.slot, uid, note, written: stored?.stamp ?? 0 }
+}
+
+/** The document to which a note moves when another pod with the same name gets one. */
+export function displacedNoteOf({ namespace, name }: Named, uid: string): string {
+  return documentOf('pods', { namespace, name: `${name}.${uid}` })
 }
 
 /** A uid never changes its node, so a bare Pod that has moved is another Pod. Applying this twice changes nothing. */

@@ -116,6 +116,27 @@ test('a deleted pod gets no traffic when its node returns, and is stopped', () =
     assert.equal([metadata.uid === uid, status.phase], [false, 'Running'])
   }))
 
+const writesToSuccessor = {
+  deleted: async (world, name) => (await world.ask('DELETE', `${shop}/pods/${name}`)).status,
+  labelled: (world, name) => relabel(world, name, { role: 'replica' }),
+}
+
+for (const [verb, write] of Object.entries(writesToSuccessor))
+  test(`a pod stays deleted when its successor with the same name is ${verb}`, () =>
+    withLostPrimary('StatefulSet', async (world, { metadata: { name, uid } }) => {
+      const isListed = async () => (await podsOf(world)).some((pod) => pod.metadata.uid === uid)
+      assert.is((await world.ask('DELETE', `${shop}/pods/${name}`)).status, 200)
+      world.cluster.agents.advance(5000)
+      assert.is(await write(world, name), 200)
+      assert.not(await isListed())
+      await world.tend()
+      await heal(world)
+      world.cluster.agents.advance(30_000)
+      await world.tend()
+      assert.not(await isListed())
+      assert.is((await world.ask('GET', `${shop}/pods/${name}`)).json.status.phase, 'Running')
+    }))
+
 test('the replacement of a deleted pod goes on when the node returns', () =>
   withLostPrimary('Deployment', async (world, { metadata: { name } }) => {
     const { cluster } = world
