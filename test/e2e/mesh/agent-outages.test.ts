@@ -127,8 +127,9 @@ outages('they end when the machine dies after its agent', async () => {
   bed.net.lose('p2', 100)
   await until(() => tcp.every(({ hasEnded }) => hasEnded), 'the connections end', 20_000)
   // A new connection fails too. The kernel alone would report ETIMEDOUT after two minutes.
-  const dial = `net.connect(${direct.port}, '${direct.host}').on('error', (e) => console.log(e.code))`
-  assert.is(await bed.on('p1', process.execPath, '-e', dial), 'ECONNABORTED\n')
+  const dial = `net.connect(${direct.port}, '${direct.host}')
+    .on('error', ({ code }) => process.stdout.write(code))`
+  assert.is(await bed.on('p1', process.execPath, '-e', dial), 'ECONNABORTED')
   bed.net.lose('p2', 0)
 })
 
