@@ -105,6 +105,9 @@ export class WireGuard {
 
   /** The program ends when its interface is deleted. */
   async #startProgram(): Promise<void> {
+    // A second program has the interface for a moment before it fails, and `wg` would then configure the first one.
+    if (await succeeds(this.#dump()))
+      throw new Error(`another wireguard-go on this machine already runs ${this.name}`)
     const command = ['wireguard-go', '--foreground', this.name]
     const child = spawnDetached(command, {
       env: { PATH: process.env.PATH, LOG_LEVEL: 'silent' },
