@@ -279,4 +279,19 @@ e2e('no restore is advised that would be refused', async () => {
   assert.match(advice, `cannot be restored now, because ${obstacle}`)
 })
 
+e2e('of simultaneous imports of one volume exactly one succeeds', async () => {
+  const upload = async () => {
+    const answer = await fetch(`${agent().api}/v1/volumes?job=fresh&name=data&size=1`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/x-tar' },
+      body: Buffer.alloc(1024),
+    })
+    await answer.text()
+    return answer.status
+  }
+  const statuses = await Promise.all([upload(), upload(), upload(), upload()])
+  assert.equal(statuses.sort(), [200, 409, 409, 409])
+  assert.is((await volumes('fresh')).length, 1)
+})
+
 e2e.run()

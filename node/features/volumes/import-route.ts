@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { limits } from '../../../protocol/base/limits.ts'
 import { check, integer, object, text } from '../../../protocol/base/schema.ts'
 import { jobIdSchema, shortName } from '../../../protocol/records/job/job-id.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { isStaged, jobOfOwner } from '../../../protocol/records/restore.ts'
 import { type ImportedVolume, volumeIdOf } from '../../../protocol/records/volume.ts'
 import type { Backend } from '../../api/backend.ts'
@@ -28,6 +29,8 @@ const ownerSchema = object({
 })
 
 export function importRoute(transfers: VolumeTransfers, backend: Backend): Route {
+  /** By ID: the imports that have passed their last check. Their records come a moment later. */
+  const accepted = new Map<string, ImportedVolume>()
   return route({
     method: 'POST',
     path: '/v1/volumes',
@@ -65,12 +68,19 @@ export function importRoute(transfers: VolumeTransfers, backend: Backend): Route
             .map((each) => each.id),
         ),
       )
-      const requireNew = (): void => requireUnused(backend, owner)
-      requireNew()
-      await transfers
-        .import(id, owner, uploadIn(request, reply, archiveType), requireNew)
-        .catch(explain)
-      await awaitSteward(backend, owner.job, id)
+      const accept = (): void => {
+        requireUnused(backend, owner, accepted)
+        accepted.set(id, owner)
+      }
+      requireUnused(backend, owner, accepted)
+      try {
+        await transfers
+          .import(id, owner, uploadIn(request, reply, archiveType), accept)
+          .catch(explain)
+        await awaitSteward(backend, owner.job, id)
+      } finally {
+        accepted.delete(id)
+      }
       return { id }
     },
   })
@@ -86,11 +96,20 @@ export function unusedVolumeId(tag: string, name: string, taken: ReadonlySet<str
 }
 
 /** A system job has the same slot on every node, so only this node's volumes count. */
-function requireUnused(backend: Backend, { job, slot, name }: ImportedVolume): void {
+function requireUnused(
+  backend: Backend,
+  { job, slot, name }: ImportedVolume,
+  accepted: ReadonlyMap<string, ImportedVolume>,
+): void {
   const view = backend.view()
-  const own = view.volumes().filter((each) => each.member === view.self && each.job === job)
-  const isThere = own.some(
-    (each) => each.slot === slot && each.name === name && each.state !== 'left-behind',
+  const own = view
+    .volumes()
+    .filter(({ member, state }) => member === view.self && state !== 'left-behind')
+  const unrecorded = [...accepted].flatMap(([id, owner]) =>
+    view.record(kinds.volume.key(view.self, id)) === undefined ? owner : [],
+  )
+  const isThere = [...own, ...unrecorded].some(
+    (each) => each.job === job && each.slot === slot && each.name === name,
   )
   if (!isThere && view.job(job) === undefined) return
   if (isStaged(job))
