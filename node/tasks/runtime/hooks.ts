@@ -4,7 +4,6 @@ import type { Millis } from '../../../protocol/base/id.ts'
 import type { RunHandoff } from '../../../protocol/contract/effect.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import { timerMaxMs } from '../../base/timer.ts'
-import { killTagged } from './exec-tag.ts'
 import type { CheckMonitor } from './health.ts'
 import {
   type Runtime,
@@ -44,15 +43,7 @@ export async function runHandoff(
   { id, allocation, task, args }: RunHandoff,
 ): Promise<Event> {
   const ref = { allocation, task: task.name }
-  const options = { tag: `handoff/${allocation}`, prefix: task.handoff! }
-  // A removal that has outlived its agent or its timeout could finish after its cancellation.
-  await killTagged(options.tag)
-  const { exitCode, output } = await runtimes.exec(
-    ref,
-    [...task.handoff!, ...args],
-    handoffMs,
-    options,
-  )
+  const { exitCode, output } = await runtimes.exec(ref, [...task.handoff!, ...args], handoffMs)
   const secretVariables = hiddenNamesOf(task)
   const result = { passing: exitCode === 0, output: output.trim().split('\n').at(-1)! }
   const shown = await checks.shown({ ref, secretVariables }, result)

@@ -328,8 +328,6 @@ export interface ExecOptions {
   readonly signal?: AbortSignal | undefined
   /** For a command that must not overlap with an interrupted run of itself. See exec-tag.ts. */
   readonly tag?: string
-  /** The words that all runs of a tagged command begin with. By default that is the whole command. */
-  readonly prefix?: readonly string[]
 }
 
 export interface LogOptions {

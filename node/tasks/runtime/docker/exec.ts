@@ -19,11 +19,11 @@ export async function executeInside(
   container: string,
   command: readonly string[],
   timeoutMs: number,
-  { signal, tag, prefix = command }: ExecOptions = {},
+  { signal, tag }: ExecOptions = {},
 ): Promise<ExecResult> {
   // An agent that is not root, or that runs in a container, cannot kill an interrupted command.
   const deadline = performance.now() + timeoutMs
-  while (tag !== undefined && (await runsInside(docker, container, prefix))) {
+  while (tag !== undefined && (await runsInside(docker, container, command))) {
     if (performance.now() > deadline)
       throw new RuntimeFailure('exec-failed', 'an earlier run of the command has not ended', true)
     await sleep(pollMs, undefined, { signal })
@@ -47,7 +47,7 @@ export async function executeInside(
 async function runsInside(
   docker: Docker,
   container: string,
-  prefix: readonly string[],
+  command: readonly string[],
 ): Promise<boolean> {
   for (const id of (await inspect(docker, container))?.ExecIDs ?? []) {
     const exec = await ask(
@@ -55,7 +55,7 @@ async function runsInside(
       docker.getExec(id).inspect().then(readExec, ignoreStatus(404)),
     )
     const words = [exec?.ProcessConfig?.entrypoint, exec?.ProcessConfig?.arguments ?? []].flat()
-    if (exec?.Running && isDeepStrictEqual(words.slice(0, prefix.length), prefix)) return true
+    if (exec?.Running && isDeepStrictEqual(words, command)) return true
   }
   return false
 }

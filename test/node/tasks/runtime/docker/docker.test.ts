@@ -237,8 +237,6 @@ testDocker(
     await until(async () => (await count()) === 2, 'both children run')
     const second = await failureOf(runtime.exec(main('a'), command, 1, { tag: 'next' }))
     assert.match(second.message, 'an earlier run')
-    const other = runtime.exec(main('a'), ['sh', '-c', 'true'], 1, { tag, prefix: ['sh', '-c'] })
-    assert.match((await failureOf(other)).message, 'an earlier run')
     await killTagged(tag)
     assert.is((await first).exitCode, 137)
     await until(async () => (await count()) === 0, 'both children have ended')
