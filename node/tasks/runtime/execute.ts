@@ -23,6 +23,8 @@ export interface Execution extends Invocation {
   /** The command ends with its task, also if it has not joined the group by then. */
   readonly taskEnd?: AbortSignal
   readonly signal?: AbortSignal | undefined
+  /** Gets the process group of the command. */
+  readonly onSpawn?: ((group: number) => void) | undefined
 }
 
 export function execute(execution: Execution): Promise<ExecResult> {
@@ -33,6 +35,7 @@ export function execute(execution: Execution): Promise<ExecResult> {
     stdio: ['ignore', 'pipe', 'pipe'],
     ...(user && { uid: user.uid, gid: user.gid }),
   })
+  if (child.pid !== undefined) execution.onSpawn?.(child.pid)
   const output = new BoundedOutput(outputBytesMax)
   child.stdout!.on('data', (bytes: Buffer) => output.push(bytes))
   child.stderr!.on('data', (bytes: Buffer) => output.push(bytes))

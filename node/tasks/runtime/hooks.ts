@@ -43,7 +43,10 @@ export async function runHandoff(
   { id, allocation, task, args }: RunHandoff,
 ): Promise<Event> {
   const ref = { allocation, task: task.name }
-  const { exitCode, output } = await runtimes.exec(ref, [...task.handoff!, ...args], handoffMs)
+  const command = [...task.handoff!, ...args]
+  // A removal that has outlived its agent could otherwise finish after its cancellation.
+  const options = { exclusive: task.handoff! }
+  const { exitCode, output } = await runtimes.exec(ref, command, handoffMs, options)
   const secretVariables = hiddenNamesOf(task)
   const result = { passing: exitCode === 0, output: output.trim().split('\n').at(-1)! }
   const shown = await checks.shown({ ref, secretVariables }, result)

@@ -328,6 +328,11 @@ export interface ExecOptions {
   readonly signal?: AbortSignal | undefined
   /** For a command that must not overlap with an interrupted run of itself. See exec-tag.ts. */
   readonly tag?: string
+  /**
+   * The words that all runs of an exclusive command begin with. A run that has outlived its agent is first killed
+   * with its process group. Work that it has moved to another group continues. A task has one such command at most.
+   */
+  readonly exclusive?: readonly string[]
 }
 
 export interface LogOptions {

@@ -9,6 +9,7 @@
  *   state.json               what a later agent needs to adopt the task
  *   resolv.conf              its /etc/resolv.conf, if it has one of its own
  *   tmp/ passwd group        its /tmp and its files of users, if it is isolated
+ *   exclusive                the process group of an exclusive command while it runs (process/exclusive.ts)
  *   exit                     its exit code in a line, written by the wrapper once it has ended (process/launch.ts)
  * ```
  * state.json is neither synced nor renamed into place. It is complete before the command begins, so half a file
@@ -143,6 +144,7 @@ export function taskPathsIn(root: string) {
     times: join(root, 'log-times'),
     state: join(root, 'state.json'),
     exit: join(root, 'exit'),
+    exclusive: join(root, 'exclusive'),
     resolver: join(root, 'resolv.conf'),
     tmp: join(root, 'tmp'),
     passwd: join(root, 'passwd'),

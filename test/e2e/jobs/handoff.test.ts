@@ -1,9 +1,11 @@
 /** A user's own package with a handoff command, on a real agent. */
+import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster } from '../../../scripts/cluster/cluster.ts'
+import { until } from '../../../scripts/cluster/wait.ts'
 import { said, says, starling } from '../../../scripts/testbed/client/command-line.ts'
 import { runningOf } from '../../../scripts/testbed/client/shapes.ts'
 
@@ -22,6 +24,10 @@ handoff.before(async () => {
   const script = `
     echo "$STARLING_SLOT $*" >> ${pathOf('calls')}
     [ "$1" = remove ] || exit 0
+    if [ -e ${pathOf('slow')} ]; then
+      setsid flock ${pathOf('background')} sleep 3600 >/dev/null 2>&1 &
+      flock ${pathOf('slow')} sleep 3600
+    fi
     [ "$2" -ge 2 ] || { echo "the data needs two instances"; exit 3; }
     [ -e ${pathOf('moved')} ] || { echo "moving with $(cat key)"; exit 1; }`
   const task = {
@@ -93,6 +99,21 @@ handoff('a restart asks each instance', async () => {
   writeFileSync(pathOf('calls'), '')
   await said(agent, 'restart store --wait')
   assert.equal(calls(), ['0 restart', '1 restart'])
+})
+
+handoff('a removal that outlives its agent ends, and its background work continues', async () => {
+  const isLocked = (name) => spawnSync('flock', ['--nonblock', pathOf(name), 'true']).status !== 0
+  writeFileSync(pathOf('slow'), '')
+  await agent.request('POST', '/v1/jobs/store/scale', { count: 1 })
+  await until(() => isLocked('slow') && isLocked('background'), 'the removal runs')
+  await agent.request('POST', '/v1/jobs/store/scale', { count: 2 })
+  await agent.kill()
+  agent.start()
+  await until(() => calls().includes('1 cancel'), 'the removal is cancelled')
+  assert.not(isLocked('slow'))
+  await cluster.whole()
+  await said(agent, 'scale store 2 --wait')
+  assert.ok(isLocked('background'))
 })
 
 handoff.run()

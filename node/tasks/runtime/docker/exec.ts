@@ -19,11 +19,15 @@ export async function executeInside(
   container: string,
   command: readonly string[],
   timeoutMs: number,
-  { signal, tag }: ExecOptions = {},
+  { signal, tag, exclusive }: ExecOptions = {},
 ): Promise<ExecResult> {
-  // An agent that is not root, or that runs in a container, cannot kill an interrupted command.
+  const words = exclusive ?? (tag === undefined ? undefined : command)
   const deadline = performance.now() + timeoutMs
-  while (tag !== undefined && (await runsInside(docker, container, command))) {
+  while (words !== undefined) {
+    const earlier = await findRun(docker, container, words)
+    if (earlier === undefined) break
+    // An agent that is not root, or that runs in a container, cannot kill it and has to wait.
+    if (exclusive) killRun(earlier, container)
     if (performance.now() > deadline)
       throw new RuntimeFailure('exec-failed', 'an earlier run of the command has not ended', true)
     await sleep(pollMs, undefined, { signal })
@@ -37,27 +41,31 @@ export async function executeInside(
     const { ExitCode } = await inspectExec(exec)
     return { exitCode: ExitCode, output: output.text() }
   }
-  const { Pid } = await inspectExec(exec)
-  // The engine has no request that ends a command, so we kill the process ourselves.
-  if (isOfContainer(Pid, container)) kill(Pid, 'SIGKILL')
+  killRun((await inspectExec(exec)).Pid, container)
   const why = signal?.aborted ? 'cancelled' : `timed out after ${timeoutMs} ms`
   return { exitCode: null, output: output.text() + why }
 }
 
-async function runsInside(
+/** The engine has no request that ends a command, so we kill its process group ourselves. */
+function killRun(pid: number, container: string): void {
+  if (isOfContainer(pid, container)) for (const target of [-pid, pid]) kill(target, 'SIGKILL')
+}
+
+/** Returns the pid of a running command that begins with these words. */
+async function findRun(
   docker: Docker,
   container: string,
-  command: readonly string[],
-): Promise<boolean> {
+  prefix: readonly string[],
+): Promise<number | undefined> {
   for (const id of (await inspect(docker, container))?.ExecIDs ?? []) {
     const exec = await ask(
       'exec-failed',
       docker.getExec(id).inspect().then(readExec, ignoreStatus(404)),
     )
     const words = [exec?.ProcessConfig?.entrypoint, exec?.ProcessConfig?.arguments ?? []].flat()
-    if (exec?.Running && isDeepStrictEqual(words, command)) return true
+    if (exec?.Running && isDeepStrictEqual(words.slice(0, prefix.length), prefix)) return exec.Pid
   }
-  return false
+  return undefined
 }
 
 /** Resolves with false when the command takes longer than `timeoutMs`, or is cancelled. */

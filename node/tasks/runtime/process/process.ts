@@ -16,7 +16,7 @@ import { removeTree } from '../../../base/remove-tree.ts'
 import { groupName } from '../cgroup.ts'
 import { defaultPath, requireProgram } from '../command.ts'
 import { tagVariable } from '../exec-tag.ts'
-import { execute } from '../execute.ts'
+import { type Execution, execute } from '../execute.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
 import { removeIsolatedWork } from '../isolation/own-files.ts'
@@ -51,6 +51,7 @@ import {
   wishesIn,
   writeRecord,
 } from '../task-directory.ts'
+import { runExclusively } from './exclusive.ts'
 import { copyFrom, copyTo } from './files.ts'
 import { invocationOf } from './invocation.ts'
 import { readLines } from './log/read.ts'
@@ -347,13 +348,16 @@ class LocalProcesses implements ProcessRuntime {
     ref: TaskRef,
     command: readonly string[],
     timeoutMs: number,
-    { signal, tag }: ExecOptions = {},
+    { signal, tag, exclusive }: ExecOptions = {},
   ): Promise<ExecResult> {
-    const { record, cgroup, end: taskEnd } = await this.#running(ref)
+    const { record, paths, cgroup, end: taskEnd } = await this.#running(ref)
     await requireProgram(command[0] ?? '', record.env.PATH ?? defaultPath, record.directory)
-    const env = { ...record.env, ...(tag && { [tagVariable]: tag }) }
-    const invocation = invocationOf(command, { ...record, env })
-    return await execute({ ...invocation, cgroup, timeoutMs, taskEnd, signal })
+    const run = (id?: string, onSpawn?: Execution['onSpawn']): Promise<ExecResult> => {
+      const env = { ...record.env, ...(id && { [tagVariable]: id }) }
+      const invocation = invocationOf(command, { ...record, env })
+      return execute({ ...invocation, cgroup, timeoutMs, taskEnd, signal, onSpawn })
+    }
+    return await (exclusive ? runExclusively(paths.exclusive, run) : run(tag))
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

@@ -244,6 +244,22 @@ testDocker(
 )
 
 testDocker(
+  'an exclusive command kills its earlier run, but not the background work of that run',
+  withAgent(async ({ runtime }) => {
+    await runtime.start(containerStart({ allocation: 'a', args: ['sleep', '1000'] }))
+    const exclusive = ['sh', '-c']
+    const sleeping = async () =>
+      (await runtime.exec(main('a'), ['ps'], 30_000)).output.match(/sleep 77\d$/gm)?.sort() ?? []
+    const script = 'setsid sleep 771 >/dev/null 2>&1 & sleep 772 & wait'
+    const first = runtime.exec(main('a'), [...exclusive, script], 120_000, { exclusive })
+    await until(async () => (await sleeping()).length === 2, 'both children run')
+    const second = await runtime.exec(main('a'), [...exclusive, 'true'], 30_000, { exclusive })
+    assert.equal([(await first).exitCode, second.exitCode], [137, 0])
+    assert.equal(await sleeping(), ['sleep 771'])
+  }),
+)
+
+testDocker(
   'start finds a container that an earlier agent left, without observe',
   withAgent(async (first, another) => {
     const start = containerStart({ allocation: 'a', args: ['sleep', '1000'] })
