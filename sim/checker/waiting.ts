@@ -10,6 +10,7 @@ import { slotResources } from '../../protocol/records/job/job.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { type Resources, shortage, subtract } from '../../protocol/records/job/resources.ts'
 import { sharedVolumes } from '../../protocol/records/job/volume.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import { mayBorrow } from '../../protocol/records/quota.ts'
 import { harmOf } from '../machine/harm.ts'
 import type { Machine } from '../machine/machine.ts'
@@ -121,7 +122,8 @@ export class Waiting {
     return quotas.some((quota) => {
       if (!isWithin(quota.folder, id)) return false
       const tasks = this.#simulator.machines.flatMap(({ runtime }) => runtime.running())
-      const used = useOfFolder(quota.folder, [...tasks, ...keptPlaces(witness, id)], Math.max)
+      const kept = [...keptPlaces(witness, id), ...keptForRollbacks(witness, id)]
+      const used = useOfFolder(quota.folder, [...tasks, ...kept], Math.max)
       const share = mayBorrow(quota) ? (quota.share ?? { cpu: 0 }) : {}
       const bounds: readonly Partial<typeof used>[] = [quota.limit ?? {}, share]
       return bounds.some((most) =>
@@ -174,6 +176,19 @@ function keptPlaces({ core }: Machine, except: string): Taken[] {
     const last = new Map(view.allocations({ job: id }).map(({ body }) => [body.slot, body]))
     return [...last.values()].filter(({ slot }) => slot < count)
   })
+}
+
+/** Until a newer version is stable, a slot of another job also keeps the size that it had in the last stable one. */
+function keptForRollbacks({ core }: Machine, except: string): Taken[] {
+  const view = core.view()
+  return view
+    .jobs((id) => id !== except)
+    .flatMap(({ id, count, version }) => {
+      const stable = kinds.proven.read(view.record(kinds.proven.key(id))?.body ?? null)?.version
+      if (stable === version) return []
+      const bodies = view.allocations({ job: id }).map(({ body }) => body)
+      return bodies.filter((body) => body.version === stable && body.slot < count)
+    })
 }
 
 /** Such a node has also used the part of its share that is kept for new instances. */
