@@ -6,6 +6,7 @@ import * as assert from 'uvu/assert'
 import { jobsIn } from '../../node/cli/job-file.ts'
 import { check } from '../../protocol/base/schema.ts'
 import { submittedJobSchema } from '../../protocol/placement/job/submission.ts'
+import { sectionOf } from '../../scripts/trials/disasters/site.ts'
 import { commandsIn, faultOfCommand } from './commands.ts'
 import { anchorsIn, blocksIn, linksIn, pages, proseOf } from './pages.ts'
 
@@ -116,6 +117,14 @@ manual('the walkthrough of a feature quotes the real source', () => {
     .map((rest) => squeezed(rest.split('```')[0]))
   assert.is(quoted.length, 4)
   for (const block of quoted) assert.ok(source.includes(block), block)
+})
+
+manual('each section that the trial disasters runs has commands', () => {
+  const source = readFileSync('scripts/trials/disasters/trial.ts', 'utf8')
+  const followed = [...source.matchAll(/follow\('(.+?)', '(.+?)'/g)]
+  assert.ok(followed.length > 0)
+  for (const [, page, heading] of followed)
+    assert.ok(sectionOf(page, heading).includes('```sh\n'), `${page}: ${heading}`)
 })
 
 manual.run()
