@@ -26,9 +26,26 @@ exec "$@"`
 /** Returns the command that starts this one with nothing but its own files. */
 export function withoutOurFiles(command: readonly string[], last = 4): [string, ...string[]] {
   hasBash ??= existsSync(bash)
-  if (!hasBash) return command as [string, ...string[]]
+  return hasBash ? inBash(script(last), command) : (command as [string, ...string[]])
+}
+
+const gateScript = `read -r starling_go || exit 125
+exec </dev/null
+`
+
+/**
+ * Like `withoutOurFiles`, but the command begins only after a line on the standard input. It never begins if the agent
+ * dies before that. Bash is preferred, because other shells drop variables with a dot in their name.
+ */
+export function behindGate(command: readonly string[]): [string, ...string[]] {
+  hasBash ??= existsSync(bash)
+  if (!hasBash) return ['/bin/sh', '-c', `${gateScript}exec "$@"`, 'starling', ...command]
+  return inBash(gateScript + script(2), command)
+}
+
+function inBash(text: string, command: readonly string[]): [string, ...string[]] {
   // Without these options bash runs files of the user when it starts.
-  return [bash, '--posix', '--norc', '-c', script(last), 'starling', ...command]
+  return [bash, '--posix', '--norc', '-c', text, 'starling', ...command]
 }
 
 /** Starts a program in its own session, so it outlives the agent. It inherits no directory or variable. */

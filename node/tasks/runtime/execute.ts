@@ -1,6 +1,8 @@
 /** Runs a short command beside a task, with the task's environment, working directory, user and resource limits. */
+import { succeeds } from '../../base/attempt.ts'
+import { spawn } from '../../base/spawn.ts'
 import type { Cgroup } from './cgroup.ts'
-import { spawnDetached } from './clean-start.ts'
+import { behindGate } from './clean-start.ts'
 import type { User } from './command.ts'
 import { kill } from './process-identity.ts'
 import { type ExecResult, RuntimeFailure } from './runtime.ts'
@@ -29,21 +31,27 @@ export interface Execution extends Invocation {
 
 export function execute(execution: Execution): Promise<ExecResult> {
   const { command, env, directory, user, cgroup, timeoutMs, taskEnd, signal } = execution
-  const child = spawnDetached(command, {
+  const [program, ...rest] = behindGate(command)
+  const child = spawn(program, rest, {
+    detached: true,
     cwd: directory,
     env: { ...env },
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['pipe', 'pipe', 'pipe'],
     ...(user && { uid: user.uid, gid: user.gid }),
   })
   if (child.pid !== undefined) execution.onSpawn?.(child.pid)
   const output = new BoundedOutput(outputBytesMax)
   child.stdout!.on('data', (bytes: Buffer) => output.push(bytes))
   child.stderr!.on('data', (bytes: Buffer) => output.push(bytes))
-  // This fails when the command has ended already, and then it does not matter.
-  if (child.pid !== undefined) cgroup.join(child.pid).catch(() => undefined)
+  child.stdin!.on('error', () => undefined)
+  // A child that it forked before this would have no limits, and would outlive the task.
+  // This fails only if the command or its task has just ended.
+  const joined = child.pid === undefined ? undefined : succeeds(cgroup.join(child.pid))
   return new Promise((resolve, reject) => {
+    let timer: NodeJS.Timeout | undefined
     const release = (): void => {
       clearTimeout(timer)
+      child.stdin!.destroy()
       taskEnd?.removeEventListener('abort', endWithTask)
       signal?.removeEventListener('abort', cancel)
     }
@@ -54,7 +62,11 @@ export function execute(execution: Execution): Promise<ExecResult> {
       child.stderr!.destroy()
       resolve({ exitCode, output: output.text() + note })
     }
-    const timer = setTimeout(() => finish(null, `timed out after ${timeoutMs} ms`), timeoutMs)
+    void joined?.then(() => {
+      if (child.stdin!.destroyed) return
+      timer = setTimeout(() => finish(null, `timed out after ${timeoutMs} ms`), timeoutMs)
+      child.stdin!.end('\n')
+    })
     const endWithTask = () => finish(null, 'the task has ended')
     const cancel = (): void => finish(null, 'cancelled')
     taskEnd?.addEventListener('abort', endWithTask)

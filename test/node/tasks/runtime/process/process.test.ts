@@ -253,6 +253,23 @@ test(
 )
 
 test(
+  'what a command starts in the background ends with the task',
+  withProcesses(async ({ runtime }) => {
+    await runtime.start(processStart({ allocation: 'a', command: ['sleep', '1000'] }))
+    const command = ['sh', '-c', "setsid sh -c 'sleep 60 >/dev/null 2>&1 & echo $!'"]
+    const pids: number[] = []
+    for (let i = 0; i < 10; i++) {
+      pids.push(Number((await runtime.exec(main('a'), command, 20_000)).output))
+      // The kernel is slow only with the first move into a control group after a pause.
+      await runtime.exec(main('a'), ['sleep', '0.05'], 20_000)
+    }
+    assert.ok(pids.every(runs))
+    await runtime.stop(main('a'), 0)
+    assert.equal(pids.filter(runs), [])
+  }),
+)
+
+test(
   'removes what an allocation leaves behind, and more than once',
   withProcesses(async (bed) => {
     const { pid } = await bed.runtime.start(
