@@ -2,20 +2,19 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { readOrEmpty } from '../../base/attempt.ts'
 import { flatMapInSlices } from '../../base/slices.ts'
-import { allPids, kill, readProcess } from './process-identity.ts'
+import { allPids, kill } from './process-identity.ts'
 
 export const tagVariable = 'STARLING_EXEC_ID'
 const pollMs = 100
 const pollsMax = 100
 
-/** Kills the tagged processes and the groups that they lead, or only `group`. Rejects if one does not end. */
-export async function killTagged(tag: string, group?: number): Promise<void> {
+/** Kills the tagged processes and the groups that they lead. Rejects if one does not end. */
+export async function killTagged(tag: string): Promise<void> {
   const entry = `${tagVariable}=${tag}\0`
   for (let polls = 0; polls < pollsMax; polls++) {
     const found = await flatMapInSlices(allPids(), (pid) => {
       if (!readOrEmpty(`/proc/${pid}/environ`).includes(entry)) return []
-      if (group !== undefined && readProcess(pid)?.group !== group) return []
-      for (const target of [-(group ?? pid), pid]) kill(target, 'SIGKILL')
+      for (const target of [-pid, pid]) kill(target, 'SIGKILL')
       return [pid]
     })
     if (found.length === 0) return

@@ -1,5 +1,8 @@
 /** Runs a short command beside a task, with the task's environment, working directory, user and resource limits. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { succeeds } from '../../base/attempt.ts'
+import { sleepWhile } from '../../base/controller/sleep.ts'
+import { systemTimers } from '../../base/controller/timers.ts'
 import { spawn } from '../../base/spawn.ts'
 import type { Cgroup } from './cgroup.ts'
 import { behindGate } from './clean-start.ts'
@@ -25,8 +28,10 @@ export interface Execution extends Invocation {
   /** The command ends with its task, also if it has not joined the group by then. */
   readonly taskEnd?: AbortSignal
   readonly signal?: AbortSignal | undefined
-  /** Gets the process group of the command. */
-  readonly onSpawn?: ((group: number) => void) | undefined
+  /** Gets the pid of the command before it begins. It leads its own session. */
+  readonly onSpawn?: (pid: number) => void
+  /** How long its children have to end, or to leave its process group, after it has ended. @default 0 */
+  readonly lingerMs?: number
 }
 
 export function execute(execution: Execution): Promise<ExecResult> {
@@ -77,10 +82,12 @@ export function execute(execution: Execution): Promise<ExecResult> {
       release()
       reject(new RuntimeFailure('exec-failed', `could not be run: ${error.message}`, true, error))
     })
-    child.once('exit', (code) => {
+    child.once('exit', async (code) => {
       // Its last output may still be in the pipes.
-      child.once('close', () => finish(code))
-      setTimeout(() => finish(code), drainMs).unref()
+      const closed = new Promise((done) => child.once('close', done))
+      await Promise.race([closed, sleep(drainMs, undefined, { ref: false })])
+      await sleepWhile(systemTimers, execution.lingerMs ?? 0, () => kill(-child.pid!, 0))
+      finish(code)
     })
   })
 }

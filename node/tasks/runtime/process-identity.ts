@@ -62,7 +62,7 @@ export function allPids(): number[] {
 }
 
 /** Returns false if there is no such process. */
-export function kill(pid: number, signal: NodeJS.Signals): boolean {
+export function kill(pid: number, signal: NodeJS.Signals | 0): boolean {
   return attempt(() => process.kill(pid, signal)) ?? false
 }
 

@@ -330,7 +330,7 @@ export interface ExecOptions {
   readonly tag?: string
   /**
    * The words that all runs of an exclusive command begin with. A run that has outlived its agent is first killed
-   * with its process group. Work that it has moved to another group continues. A task has one such command at most.
+   * with its session. Work that it has started with setsid continues. A task has one such command at most.
    */
   readonly exclusive?: readonly string[]
 }

@@ -9,7 +9,7 @@
  *   state.json               what a later agent needs to adopt the task
  *   resolv.conf              its /etc/resolv.conf, if it has one of its own
  *   tmp/ passwd group        its /tmp and its files of users, if it is isolated
- *   exclusive                the process group of an exclusive command while it runs (process/exclusive.ts)
+ *   exclusive                the session of an exclusive command while it runs (process/exclusive.ts)
  *   exit                     its exit code in a line, written by the wrapper once it has ended (process/launch.ts)
  * ```
  * state.json is neither synced nor renamed into place. It is complete before the command begins, so half a file

@@ -9,9 +9,10 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { readOrEmpty } from '../../base/attempt.ts'
 import { backoffMs } from '../../base/backoff.ts'
 import { lacksDescriptors } from '../../base/errors.ts'
-import type { Cgroup } from './cgroup.ts'
+import { Cgroup } from './cgroup.ts'
 import {
   allPids,
+  isRunning,
   kill,
   type ProcessIdentity,
   type ProcessStat,
@@ -105,4 +106,15 @@ const killTimeoutMs = 10_000
 /** Kills until none is left, as a process may fork while it is being killed. Resolves with those that did not die. */
 export async function killProcesses(task: TaskProcesses): Promise<number[]> {
   return await awaitEnd(task, killTimeoutMs, 'SIGKILL')
+}
+
+/** Kills the session of a command that ran beside the task. Resolves with the pids that did not die. */
+export async function killSession(task: TaskProcesses, leader: ProcessIdentity): Promise<number[]> {
+  const session = { markers: {}, wrapper: leader, cgroup: new Cgroup([]) }
+  const members = await findProcesses(session)
+  if (members.length === 0) return []
+  // A session without a leader may be that of a daemon that got the same pid later.
+  const isOurs =
+    isRunning(leader) || (await findProcesses(task)).some((pid) => members.includes(pid))
+  return isOurs ? await killProcesses(session) : []
 }

@@ -1,28 +1,40 @@
-/** Keeps a command from overlapping with a run that an earlier agent has left. */
-import { randomUUID } from 'node:crypto'
+/** Keeps the runs of a command from overlapping, also with a run that an earlier agent has left. */
 import { readlinkSync, symlinkSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { attempt } from '../../../base/attempt.ts'
-import { killTagged } from '../exec-tag.ts'
-import type { ExecResult } from '../runtime.ts'
+import type { Execution } from '../execute.ts'
+import { type ProcessIdentity, readProcess } from '../process-identity.ts'
+import { type ExecResult, RuntimeFailure } from '../runtime.ts'
+import type { ProcessTask } from './task.ts'
+
+/** A script may end before its last child has called setsid. */
+const lingerMs = 1000
 
 /**
- * While the command runs, `note` names its tag and its process group. The tag tells the group from a later one with
- * the same number. The note is a symbolic link, which is written atomically and needs no block on a full disk.
+ * A run is a session, because programs such as `timeout` start their own process group. While it lasts, a note names
+ * its leader. The note is a symbolic link, which is written atomically and needs no block on a full disk.
  */
 export async function runExclusively(
-  note: string,
-  run: (tag: string, onSpawn: (group: number) => void) => Promise<ExecResult>,
+  task: ProcessTask,
+  run: (options: Pick<Execution, 'onSpawn' | 'lingerMs'>) => Promise<ExecResult>,
 ): Promise<ExecResult> {
-  const earlier = attempt(() => readlinkSync(note))?.split(':')
-  if (earlier !== undefined) {
-    await killTagged(earlier[0]!, Number(earlier[1]))
+  const note = task.paths.exclusive
+  const { bootId } = task.record
+  const end = async (leader: ProcessIdentity | undefined): Promise<void> => {
+    if (leader !== undefined && (await task.killSession(leader)).length > 0)
+      throw new RuntimeFailure('exec-failed', 'a run of the command cannot be killed', true)
     await rm(note, { force: true })
   }
-  const tag = randomUUID()
+  const [boot, pid, startTicks] = attempt(() => readlinkSync(note))?.split(':') ?? []
+  await end(boot === bootId ? { pid: Number(pid), startTicks: Number(startTicks) } : undefined)
+  let leader: ProcessIdentity | undefined
+  const onSpawn = (spawned: number): void => {
+    leader = readProcess(spawned)
+    attempt(() => leader && symlinkSync(`${bootId}:${leader.pid}:${leader.startTicks}`, note))
+  }
   try {
-    return await run(tag, (group) => attempt(() => symlinkSync(`${tag}:${group}`, note)))
+    return await run({ onSpawn, lingerMs })
   } finally {
-    await rm(note, { force: true })
+    await end(leader)
   }
 }

@@ -16,7 +16,7 @@ import { removeTree } from '../../../base/remove-tree.ts'
 import { groupName } from '../cgroup.ts'
 import { defaultPath, requireProgram } from '../command.ts'
 import { tagVariable } from '../exec-tag.ts'
-import { type Execution, execute } from '../execute.ts'
+import { execute } from '../execute.ts'
 import { killedCode, wasNotRunning } from '../exit.ts'
 import { archiveOfTexts, type CopyFrom, type CopyTo } from '../files.ts'
 import { removeIsolatedWork } from '../isolation/own-files.ts'
@@ -350,14 +350,14 @@ class LocalProcesses implements ProcessRuntime {
     timeoutMs: number,
     { signal, tag, exclusive }: ExecOptions = {},
   ): Promise<ExecResult> {
-    const { record, paths, cgroup, end: taskEnd } = await this.#running(ref)
+    const task = await this.#running(ref)
+    const { record, cgroup, end: taskEnd } = task
     await requireProgram(command[0] ?? '', record.env.PATH ?? defaultPath, record.directory)
-    const run = (id?: string, onSpawn?: Execution['onSpawn']): Promise<ExecResult> => {
-      const env = { ...record.env, ...(id && { [tagVariable]: id }) }
-      const invocation = invocationOf(command, { ...record, env })
-      return execute({ ...invocation, cgroup, timeoutMs, taskEnd, signal, onSpawn })
-    }
-    return await (exclusive ? runExclusively(paths.exclusive, run) : run(tag))
+    const env = { ...record.env, ...(tag && { [tagVariable]: tag }) }
+    const invocation = invocationOf(command, { ...record, env })
+    const execution = { ...invocation, cgroup, timeoutMs, taskEnd, signal }
+    if (!exclusive) return await execute(execution)
+    return await runExclusively(task, (options) => execute({ ...execution, ...options }))
   }
 
   async converse(ref: TaskRef, session: Session): Promise<number> {

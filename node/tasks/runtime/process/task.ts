@@ -13,10 +13,16 @@ import { constants } from 'node:os'
 import { within } from '../../../base/within.ts'
 import { Cgroup } from '../cgroup.ts'
 import { describeExit, killedCode } from '../exit.ts'
-import { isRunning, kill } from '../process-identity.ts'
+import { isRunning, kill, type ProcessIdentity } from '../process-identity.ts'
 import { RuntimeFailure, type TaskExit } from '../runtime.ts'
 import { readExit, type TaskPaths, type TaskRecord } from '../task-directory.ts'
-import { awaitEnd, killProcesses, markersIn, type TaskProcesses } from '../task-processes.ts'
+import {
+  awaitEnd,
+  killProcesses,
+  killSession,
+  markersIn,
+  type TaskProcesses,
+} from '../task-processes.ts'
 import { ProcessUsage } from './usage.ts'
 
 export type TaskOrigin = 'started' | 'adopted'
@@ -71,6 +77,10 @@ export class ProcessTask {
 
   get cgroup(): Cgroup {
     return this.#processes.cgroup
+  }
+
+  killSession(leader: ProcessIdentity): Promise<number[]> {
+    return killSession(this.#processes, leader)
   }
 
   /**

@@ -269,6 +269,41 @@ test(
   }),
 )
 
+for (const [how, script] of [
+  ['in another process group', `timeout 60 sh -c 'echo $$ >pid; exec sleep 60'; true`],
+  ['without an environment', 'echo $$ >pid; exec env -i /bin/sleep 60'],
+] as const)
+  test(
+    `an exclusive command kills its earlier run ${how}`,
+    withProcesses(async (bed) => {
+      await bed.runtime.start(processStart({ allocation: 'a', command: ['sleep', '1000'] }))
+      const exclusive = ['sh', '-c']
+      const run = (text: string) =>
+        bed.runtime.exec(main('a'), [...exclusive, text], 60_000, { exclusive })
+      const first = run(script)
+      const pid = await numberIn(workOf(bed, 'a', 'pid'))
+      await bed.reopen()
+      assert.is((await run('true')).exitCode, 0)
+      assert.not(runs(pid))
+      await first
+    }),
+  )
+
+test(
+  'an exclusive command leaves only what it has started with setsid',
+  withProcesses(async (bed) => {
+    await bed.runtime.start(processStart({ allocation: 'a', command: ['sleep', '1000'] }))
+    const exclusive = ['sh', '-c']
+    // The pause stands for a busy machine, where the command ends before its child has called setsid.
+    const script = `exec >/dev/null 2>&1
+      timeout 60 sleep 60 & echo $! >attached
+      (sleep 0.05; exec setsid sleep 60) & echo $! >detached`
+    await bed.runtime.exec(main('a'), [...exclusive, script], 60_000, { exclusive })
+    const stays = async (file: string) => runs(await numberIn(workOf(bed, 'a', file)))
+    assert.equal([await stays('attached'), await stays('detached')], [false, true])
+  }),
+)
+
 test(
   'removes what an allocation leaves behind, and more than once',
   withProcesses(async (bed) => {
