@@ -95,6 +95,32 @@ handoff('an eviction cannot skip it, and a stuck scale-down is reported', async 
   await said(agent, 'scale store 2 --wait')
 })
 
+handoff('an eviction cannot end the removal of an instance that is not ready', async () => {
+  const ready = ['sh', '-c', '[ ! -e leaving ]']
+  const task = {
+    name: 'main',
+    process: { command: ['sleep', '3600'] },
+    checks: [{ type: 'command', for: 'readiness', command: ready, interval: '1s' }],
+    handoff: ['sh', '-c', 'touch leaving; exit 1'],
+  }
+  const job = { id: 'ring', count: 2, update: { order: 'stop-first' }, tasks: [task] }
+  const healthy = async () => (await agent.get('/v1/jobs/ring')).healthy
+  const pods = '/api/v1/namespaces/default/pods'
+  const unready = async () =>
+    (await agent.get(pods)).items.find(
+      ({ metadata, status }) =>
+        metadata.name.startsWith('ring-1') && !status.containerStatuses[0].ready,
+    )
+  await agent.request('POST', '/v1/jobs', job)
+  await until(async () => (await healthy()) === 2, 'both are ready')
+  await agent.request('POST', '/v1/jobs/ring/scale', { count: 1 })
+  await until(async () => (await unready()) !== undefined, 'the removal has begun')
+  const { name } = (await unready()).metadata
+  const eviction = await agent.request('POST', `${pods}/${name}/eviction`, { metadata: { name } })
+  await agent.request('DELETE', '/v1/jobs/ring')
+  assert.is(eviction.status, 429)
+})
+
 handoff('a restart asks each instance', async () => {
   writeFileSync(pathOf('calls'), '')
   await said(agent, 'restart store --wait')

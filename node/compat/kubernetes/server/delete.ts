@@ -1,6 +1,7 @@
 /** Deletes objects: one, all that a selector finds, or a namespace with everything in it. */
 
 import { stampAt } from '../../../../protocol/base/id.ts'
+import { isEnded } from '../../../../protocol/records/allocation.ts'
 import { handoffTaskOf } from '../../../../protocol/records/job/handoff.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Json } from '../../shared/json.ts'
@@ -123,9 +124,11 @@ export async function deleteSelected(call: Call): Promise<Fields> {
   }
 }
 
-/** An eviction promises a safe stop, but would skip the handoff. */
-function refuseHandoff({ instance }: HeldPod): void {
-  if (instance.allocation?.body.healthy && handoffTaskOf(instance.job) !== undefined)
+/** An eviction promises a safe stop, but would skip the handoff. An instance may be unready during its removal. */
+function refuseHandoff({ instance: { allocation, job, owner, slot } }: HeldPod): void {
+  if (allocation === undefined || handoffTaskOf(job) === undefined) return
+  const isSurplus = job.type === 'service' && owner !== undefined && slot >= owner.job.count
+  if (allocation.body.healthy || (isSurplus && !isEnded(allocation.body.state)))
     throw withCode(429, 'Cannot evict a pod with a handoff command. Use `starling drain`.')
 }
 
