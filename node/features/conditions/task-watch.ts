@@ -31,6 +31,7 @@ const processesPerTask = 16
 const patienceMs = 2000
 /** Debuggers and `cpulimit` stop a process for a moment. */
 const stoppedMs = 1000
+const pathLength = 256
 
 export class TaskWatch {
   /** The key `all` is for the start of the agent, and for a change of the node's address. */
@@ -82,6 +83,7 @@ export class TaskWatch {
       counted(running, 'oom-kill', facts.cgroup.outOfMemoryKills()),
       counted(running, 'process-limit', facts.cgroup.refusedProcesses()),
       await fileLimit(facts),
+      hiddenVolume(facts),
     ]
     const conditions = found.filter((each) => each !== undefined)
     if (!areSameConditions(conditions, observedConditions(task)))
@@ -117,6 +119,14 @@ async function paused({ isPaused, pid }: TaskFacts): Promise<Condition | undefin
   return isStopped()
     ? { code: 'paused', message: 'the main process was stopped by a signal' }
     : undefined
+}
+
+function hiddenVolume({ hiddenPaths: [path] = [] }: TaskFacts): Condition | undefined {
+  if (path === undefined) return undefined
+  const message =
+    `the image declares ${path.slice(0, pathLength).toWellFormed()} as a VOLUME, ` +
+    'so its files are not in the volume around it. They are in no backup, and are lost when the container is replaced'
+  return { code: 'volume-hidden', message }
 }
 
 const happenings = {

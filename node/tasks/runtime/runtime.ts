@@ -223,6 +223,8 @@ export interface TaskFacts {
   }
   /** The addresses at which the engine publishes its ports. */
   readonly publishedAt: readonly string[]
+  /** Paths inside persistent mounts whose files are in anonymous volumes instead. */
+  readonly hiddenPaths?: readonly string[]
 }
 
 /** The default network of containers. */

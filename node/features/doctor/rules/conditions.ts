@@ -15,6 +15,11 @@ const taskRemedies = new Map([
     'file-limit',
     'Check whether it leaks files or connections. If it needs that many, raise its open file limit.',
   ],
+  [
+    'volume-hidden',
+    'Save the files with `starling cp` first. Then mount the volume at exactly that path, ' +
+      'or keep the data in another directory of the volume.',
+  ],
 ])
 
 /** For a code of a later release. */

@@ -10,11 +10,16 @@ import type { EngineInfo } from './engine/answers.ts'
 import { ask, infoOf, inspect, isLocal } from './engine/engine.ts'
 import { ignoreStatus } from './engine/failure.ts'
 import { boundLabel } from './engine/labels.ts'
+import { type HidingVolume, hidingVolumes, targetsInUse } from './image-volumes.ts'
 import type { KnownContainer } from './known-containers.ts'
 import { groupsIn, groupsOf } from './usage.ts'
 
+interface Lasting extends Omit<TaskFacts, 'isPaused' | 'hiddenPaths'> {
+  readonly hiding: readonly HidingVolume[]
+}
+
 /** These stay as they are while a container runs, so the engine is asked once for each start. */
-const lasting = new WeakMap<KnownContainer, Omit<TaskFacts, 'isPaused'>>()
+const lasting = new WeakMap<KnownContainer, Lasting>()
 
 export async function examineContainer(
   docker: Docker,
@@ -24,13 +29,11 @@ export async function examineContainer(
   if (facts === undefined) return undefined
   lasting.set(known, facts)
   const isPaused = facts.cgroup.isFrozen() ?? (await inspect(docker, known.id))?.State.Paused
-  return { ...facts, isPaused: isPaused === true }
+  const { hiding, ...rest } = facts
+  return { ...rest, isPaused: isPaused === true, hiddenPaths: await targetsInUse(hiding) }
 }
 
-async function readLasting(
-  docker: Docker,
-  known: KnownContainer,
-): Promise<Omit<TaskFacts, 'isPaused'> | undefined> {
+async function readLasting(docker: Docker, known: KnownContainer): Promise<Lasting | undefined> {
   const found = await inspect(docker, known.id)
   if (!found?.State.Running) return undefined
   const [mode, holder] = (found.HostConfig.NetworkMode ?? '').split(':')
@@ -41,6 +44,7 @@ async function readLasting(
     cgroup: new Cgroup([...groupsOf(found.State.Pid, found.Id), ...(await freezerOf(found))]),
     env: { HOST, STARLING_ADVERTISED },
     publishedAt: publisher === undefined ? [] : publishedAt(publisher),
+    hiding: hidingVolumes(found.Mounts, known.ref.allocation),
   }
 }
 

@@ -40,7 +40,16 @@ const containerSchema = having({
     Devices: maybe(many(having({ PathOnHost: unlimitedText }))),
     LogConfig: maybe(having({ Type: text, Config: textMap })),
   }),
-  Mounts: orElse(many(having({ Source: orElse(unlimitedText, '') })), []),
+  Mounts: orElse(
+    many(
+      having({
+        Source: orElse(unlimitedText, ''),
+        Destination: orElse(unlimitedText, ''),
+        Name: text,
+      }),
+    ),
+    [],
+  ),
 })
 
 const listSchema = many(

@@ -161,4 +161,22 @@ testDocker(
   }),
 )
 
+testDocker(
+  'reports the files that a VOLUME of its image keeps out of its volume',
+  withAgent(async ({ runtime }) => {
+    const made = await docker().createContainer({ Image: image })
+    await made.commit({ repo: 'local/nested', changes: 'VOLUME /db/data/ /db/unused /dbx /exact' })
+    await made.remove()
+    const args = ['sh', '-c', 'touch /db/data/a /dbx/a /exact/a; echo written; sleep 600']
+    const mounts = ['/db', '/exact'].map((target) => ({
+      source: mkdtempSync(join(engine.socketPath, '../volume-')),
+      target,
+    }))
+    const start = containerStart({ allocation: 'h', args, docker: { image: 'local/nested' } })
+    await runtime.start({ ...start, volumes: Promise.resolve(mounts) })
+    await until(async () => (await readAll(runtime, main('h'))) === 'written\n', 'it has written')
+    assert.equal((await runtime.examine(main('h')))?.hiddenPaths, ['/db/data'])
+  }),
+)
+
 test.run()
