@@ -1,4 +1,5 @@
 /** The directories of volumes on this node: measures them, takes snapshots, and moves them to other nodes. */
+import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { ArtifactsFeature } from '../artifacts/feature.ts'
@@ -28,7 +29,9 @@ export function volumesFeature(
   const { backend, self, dataDir, network, runtimes, view, tell } = context
   const { timers } = context.controllers
   const directories = new VolumeDirectories(dataDir, artifacts)
-  const transfers = new VolumeTransfers(directories, network, tell)
+  const wasUsed = (id: string): boolean =>
+    kinds.volume.read(view().record(kinds.volume.key(self, id))?.body ?? null)?.isUsed === true
+  const transfers = new VolumeTransfers(directories, network, tell, wasUsed)
   const copies = new VolumeCopies({ self, directories, artifacts, runtimes, view, tell })
   const sizes = new VolumeSizes({ self, directories, dataDir, runtimes, timers, view, tell })
   const exports = new VolumeExports({ backend, directories, transfers, copies })

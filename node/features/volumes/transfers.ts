@@ -31,13 +31,16 @@ export class VolumeTransfers {
   readonly #directories: VolumeDirectories
   readonly #network: Pick<Network, 'openStream'>
   readonly #tell: (event: Event) => void
+  readonly #wasUsed: (volume: string) => boolean
   readonly #queue = new PQueue({ concurrency: 1 })
 
   constructor(
     directories: VolumeDirectories,
     network: Pick<Network, 'openStream'>,
     tell: (event: Event) => void = () => undefined,
+    wasUsed: (volume: string) => boolean = () => false,
   ) {
+    this.#wasUsed = wasUsed
     this.#tell = tell
     this.#directories = directories
     this.#network = network
@@ -52,8 +55,14 @@ export class VolumeTransfers {
 
   async #sendOne(volume: string, to: string, as: string): Promise<void> {
     const content = contentOf(this.#directories.directoryOf(volume))
-    // No task has begun with it yet, so there is nothing to copy.
-    if (!(await isThere(content))) return
+    if (!(await isThere(content))) {
+      // No task has begun with it yet, so there is nothing to copy.
+      if (!this.#wasUsed(volume)) return
+      const message =
+        `the directory of volume ${volume} is gone from its node: ${content}. ` +
+        `Restore it, or run \`starling volume recover ${volume}\``
+      throw new RuntimeFailure('volume-not-copied', message, true)
+    }
     const { signal } = new AbortController()
     const sent = { method: 'PUT', path: `/v1/volume-copies/${as}`, type: archiveType, signal }
     try {

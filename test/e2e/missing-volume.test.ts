@@ -1,0 +1,40 @@
+/** The directory of a volume is missing, as when its disk was not mounted after a reboot. */
+import { renameSync } from 'node:fs'
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { contentIn } from '../../node/features/volumes/directories.ts'
+import { LocalCluster } from '../../scripts/cluster/cluster.ts'
+import { said, starling } from '../../scripts/testbed/client/command-line.ts'
+import { sleeper } from '../../scripts/testbed/client/shapes.ts'
+
+const test = suite('e2e/missing-volume')
+let cluster: LocalCluster
+
+test.before(async () => {
+  cluster = await LocalCluster.start({ agents: 2 })
+})
+test.after(() => cluster?.stop())
+
+test('a move fails, and the volume stays where its data may return', async () => {
+  const asked = cluster.agents[0]!
+  const more = { volumes: [{ name: 'data', size: 8 }], update: { minHealthyTime: '0s' } }
+  await said(asked, 'run - --wait', JSON.stringify(sleeper('db', 1, {}, more)))
+  const [{ id, node }] = (await asked.get('/v1/volumes')).items
+  const host = cluster.agents.find(({ name }) => name === node)!
+  const other = cluster.agents.find((each) => each !== host)!
+  const content = contentIn(host.data, id)
+  renameSync(content, `${content}-away`)
+  const { code, out, err } = await starling(
+    host,
+    `volume move db ${other.name} --wait --timeout 60s`,
+  )
+  assert.is(code, 1)
+  assert.match(err, /cannot move .* is gone from its node/, out + err)
+  const { items } = await host.get('/v1/volumes')
+  assert.equal(
+    items.map((each) => each.id),
+    [id],
+  )
+})
+
+test.run()
