@@ -103,6 +103,7 @@ export class VolumeDirectories {
     const [place, incoming, old] = ['', incomingEnd, oldEnd].map((end) =>
       this.directoryOf(name + end),
     ) as [string, string, string]
+    await requireReplaceable(place)
     await removeAll(incoming)
     await mkdir(contentOf(incoming), { recursive: true, mode: 0o700 })
     try {
@@ -276,15 +277,27 @@ async function removeAll(directory: string): Promise<void> {
 
 /** A task may have mounted a directory of the machine into its volume. What is in that is not ours to delete. */
 async function requireNoMounts(content: string): Promise<void> {
-  const real = await realpath(content).catch(() => undefined)
-  if (real === undefined) return
+  const inside = await firstMountBelow(content)
+  if (inside === undefined) return
+  const message = `${content} stays, since something is mounted at ${inside}: unmount that, and remove the directory`
+  throw new RuntimeFailure('volume-failed', message, true)
+}
+
+/** A mount would move away with the old directory, and hide the new content when it is mounted again. */
+async function requireReplaceable(directory: string): Promise<void> {
+  const inside = await firstMountBelow(directory)
+  if (inside === undefined) return
+  const message = `the volume is unchanged, because something is mounted at ${inside}: unmount that first`
+  throw new RuntimeFailure('volume-failed', message, true)
+}
+
+async function firstMountBelow(directory: string): Promise<string | undefined> {
+  const real = await realpath(directory).catch(() => undefined)
+  if (real === undefined) return undefined
   const mounts = await readFile('/proc/self/mounts', 'utf8').catch(() => '')
   const unescaped = (_: string, code: string) => String.fromCharCode(Number.parseInt(code, 8))
   const places = mounts
     .split('\n')
     .map((line) => line.split(' ')[1]?.replace(/\\(\d{3})/g, unescaped))
-  const inside = places.find((place) => place?.startsWith(`${real}/`))
-  if (inside === undefined) return
-  const message = `${content} stays, since something is mounted at ${inside}: unmount that, and remove the directory`
-  throw new RuntimeFailure('volume-failed', message, true)
+  return places.find((place) => place?.startsWith(`${real}/`))
 }

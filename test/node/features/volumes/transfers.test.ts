@@ -119,6 +119,17 @@ withMounts('what is mounted into a volume is not deleted with it', async () => {
   assert.match(String(said), /something is mounted at .*of others/)
 })
 
+withMounts('a volume that is a mounted disk is not replaced', async () => {
+  const disk = placeOf('a.data', 'deep')
+  await mkdir(placeOf('b.data'), all)
+  execFileSync('mount', ['--bind', disk, placeOf('b.data')])
+  const said = await here.restore('b.data', packed(), () => true).catch(String)
+  const names = await directories.list()
+  for (const id of ['b.data', 'b.data_old']) spawnSync('umount', [placeOf(id)])
+  assert.match(said, /is unchanged, because something is mounted/)
+  assert.equal(names.sort(), ['a.data', 'b.data'])
+})
+
 transfers('an archive that breaks off changes nothing', async () => {
   async function* half() {
     yield Buffer.concat(await packed().toArray()).subarray(0, 1200)
