@@ -269,7 +269,8 @@ export class Performer {
   #watch(effect: WatchChecks): void {
     const task = runnableTask(this.#placed(effect))
     this.#world.features.runTaskHooks((hooks) => hooks.watch?.(() => this.#placed(effect)))
-    this.#world.checks.watch(effect.allocation, task, effect.ports, effect.isUp, effect.mesh)
+    const { allocation, ports, isUp, mesh, passed } = effect
+    this.#world.checks.watch(allocation, task, ports, isUp, mesh, passed)
   }
 
   async #knock(member: MemberId): Promise<void> {

@@ -221,6 +221,8 @@ export interface WatchChecks {
   readonly volumes?: readonly TaskVolume[]
   /** The checks for its start-up have passed before, so they are over. */
   readonly isUp?: true
+  /** The indexes of the checks that have passed under an earlier agent. They get no second delay or grace. */
+  readonly passed?: readonly number[]
 }
 
 export type Notification =

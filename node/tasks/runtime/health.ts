@@ -94,6 +94,8 @@ interface Watched {
   /** The mesh address at which the port is, or else the one to which its job binds it. */
   readonly host: string | undefined
   readonly secretVariables: readonly string[]
+  /** It has passed under an earlier agent, so its delay and grace are over. */
+  readonly hasPassedBefore: boolean
   startedAtMs: number
   state: CheckState
   /** The last answer that was told, and for how long another one is not. */
@@ -125,6 +127,7 @@ export class CheckMonitor {
     ports: { readonly [name: string]: number },
     isUp = false,
     mesh?: MeshAddresses,
+    passedBefore: readonly number[] = [],
   ): void {
     this.unwatch(allocation, task.name)
     const secretVariables = hiddenNamesOf(task)
@@ -139,6 +142,7 @@ export class CheckMonitor {
           ? meshHostOf(task, spec, mesh)
           : task.ports.find(({ name }) => name === spec.port)?.bind,
         secretVariables,
+        hasPassedBefore: passedBefore.includes(index),
         startedAtMs: now,
         state: isUp && spec.for === 'startup' ? passed : initialState,
         told: '',
@@ -193,7 +197,7 @@ export class CheckMonitor {
     // The first full interval ends at any moment within it. Later ones are up to 10 % shorter.
     const spread = isUp && check.runs === 0 ? 1 : 0.1
     const heldMs = check.startedAtMs + durationMs(check.spec.delay ?? '0s') - performance.now()
-    if (heldMs > 0) return Math.min(timerMaxMs, Math.ceil(heldMs))
+    if (heldMs > 0 && !check.hasPassedBefore) return Math.min(timerMaxMs, Math.ceil(heldMs))
     return Math.round(delayMs * (1 - spread * this.#random()))
   }
 
@@ -289,5 +293,7 @@ function describe({ output, body = '' }: CheckResult, hide = (text: string) => t
 }
 
 function isInGrace(check: Watched): boolean {
-  return performance.now() - check.startedAtMs < durationMs(check.spec.grace)
+  return (
+    !check.hasPassedBefore && performance.now() - check.startedAtMs < durationMs(check.spec.grace)
+  )
 }

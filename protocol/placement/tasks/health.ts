@@ -86,6 +86,13 @@ export function assumed(
   return states.map((_, i) => (wasStandby && isForService(specs[i]) ? unreported : assumedPassing))
 }
 
+/** Returns their indexes. A healthy task proves nothing about its checks for liveness and alerts. */
+export function passedChecks(specs: readonly CheckSpec[], states: readonly CheckState[]): number[] {
+  return specs.flatMap(({ for: purpose }, i) =>
+    states[i]?.passing === true && purpose !== 'liveness' && purpose !== 'alert' ? i : [],
+  )
+}
+
 /** True if the task has checks for its start-up, and they have passed. */
 export function isStartupOver(specs: readonly CheckSpec[], states: readonly CheckState[]): boolean {
   const startup = states.filter((_, i) => specs[i]?.for === 'startup')

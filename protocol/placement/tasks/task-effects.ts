@@ -12,7 +12,7 @@ import { hasLiveDirectories } from '../../records/job/mount.ts'
 import type { TaskSpec } from '../../records/job/task.ts'
 import type { MeshAddresses } from '../../records/mesh.ts'
 import { sharedGpuOf } from '../fit/devices.ts'
-import { isStartupOver } from './health.ts'
+import { isStartupOver, passedChecks } from './health.ts'
 import type { RunStep, Step } from './step.ts'
 import { startAsked, stopAsked, type TaskRun } from './task-state.ts'
 
@@ -109,8 +109,14 @@ export function watchChecks(
   if (run.isWatched || run.spec === undefined || !needsWatch(run.spec)) return run
   const { id: allocation, job, slot, ports } = body
   const isUp = isStartupOver(run.spec.checks, run.checks) && { isUp: true as const }
+  const passed = passedChecks(run.spec.checks, run.checks)
   const volumes = own.forTasks(spec, body)
-  const given = { ...(volumes && { volumes }), ...meshOf(body), ...isUp }
+  const given = {
+    ...(volumes && { volumes }),
+    ...meshOf(body),
+    ...isUp,
+    ...(passed.length > 0 && { passed }),
+  }
   out.push({ type: 'watch-checks', allocation, job, slot, task: run.spec, ports, ...given })
   return { ...run, isWatched: true }
 }

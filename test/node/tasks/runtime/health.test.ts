@@ -149,6 +149,15 @@ test('says nothing of failures while the grace lasts, and then does', async () =
   monitor.close()
 })
 
+test('a check that has passed under an earlier agent gets no second delay or grace', async () => {
+  const { monitor, turns } = watching()
+  const check = { type: 'tcp', interval: '100ms', delay: '1h', grace: '2h', failures: 1 }
+  monitor.watch('a', taskWithChecks('web', check), { http: 1 }, false, undefined, [0])
+  await until(() => turns.length === 1, 'the failure')
+  assert.is(turns[0]?.passing, false)
+  monitor.close()
+})
+
 test('the other checks begin when the one for the start-up has passed, which then ends', async () => {
   const runs: string[] = []
   let isUp = false

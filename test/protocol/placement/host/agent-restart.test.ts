@@ -58,6 +58,21 @@ restart('its checks are watched again and count as passing until they fail', () 
   machine.idOf(`stop-task ${id} server`)
 })
 
+restart('only the checks that are known to have passed lose their grace', () => {
+  const purposes = [{ for: 'liveness' }, {}, { for: 'readiness' }, { for: 'service' }]
+  const checks = purposes.map((each) => ({ type: 'command', command: ['true'], ...each }))
+  const passedAfter = (passing: readonly number[]) => {
+    const { machine } = lifeAfter({ tasks: [task({ checks })] }, [found()], (before) => {
+      before.run()
+      for (const check of passing) before.checked(id, true, check)
+    })
+    return machine.lastEffects.find((each) => each.type === 'watch-checks')!.passed
+  }
+  assert.equal(passedAfter([1, 2, 3]), [1, 2, 3])
+  assert.equal(passedAfter([1, 2]), [1, 2])
+  assert.equal(passedAfter([]), undefined)
+})
+
 restart('its ports are kept', () => {
   const job = { tasks: [task({ ports: [{ name: 'http' }] })] }
   const { machine, effects } = lifeAfter(job, [found({ ports: { http: 20_007 } })], (before) => {
