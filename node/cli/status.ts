@@ -4,6 +4,7 @@
  */
 
 import type { Command } from 'commander'
+import { conditionOf } from '../../protocol/records/condition.ts'
 import { digestOf } from '../../protocol/records/job/images.ts'
 import type { Allocation } from '../api/allocations.ts'
 import type { Run } from '../api/batches.ts'
@@ -141,6 +142,7 @@ export function showStatus(status: Status, now: number): string {
     showSlots(status, now),
     summarizeConflicts(status.conflicts ?? []),
     showConditions(status),
+    showAlert(status),
     showMissingCopies(status, now),
     ...outputs.map(showOutput),
     ...[...adviceOn(status), ...adviceOnVolumes(status)].map((line) => `→ ${line}\n`),
@@ -244,6 +246,12 @@ function showSlots({ job, allocations, why }: Status, now: number): string {
   rows.sort((a, b) => Number(a[0]) - Number(b[0]))
   const heads = ['INSTANCE', 'VERSION', 'NODE', ...ip('IP'), 'STATE', 'HEALTHY', 'AGE', 'REASON']
   return table(rows.some((row) => row.at(-1) !== '') ? heads : heads.slice(0, -1), rows)
+}
+
+/** An alert that a task has raised is among its conditions. */
+function showAlert({ job: { alert }, allocations }: Status): string {
+  const isRaised = allocations.some(({ tasks }) => tasks.some((task) => conditionOf(task, 'alert')))
+  return alert === undefined || isRaised ? '' : `${alert}\n`
 }
 
 /** What is wrong with tasks that run. */

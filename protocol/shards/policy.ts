@@ -6,7 +6,7 @@ import { isStrict } from '../placement/job/strict.ts'
 import { isReadByOthers } from '../placement/neighbours/relations.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { AllocationBody } from '../records/allocation.ts'
-import { hasAlertCheck } from '../records/job/check.ts'
+import { hasAlertCheck, hasServiceCheck } from '../records/job/check.ts'
 import { durationMs } from '../records/job/duration.ts'
 import { handoffTaskOf } from '../records/job/handoff.ts'
 import { fixedPorts, slotResources, stablePortNames } from '../records/job/job.ts'
@@ -34,7 +34,7 @@ export function canShardJob(job: Job, placement: Placement, config: Config): boo
   // The host of an instance that is removed waits for the higher ones.
   if (handoffTaskOf(spec) !== undefined) return false
   // Summaries lack alerts, and any node may have to send them.
-  if (spec.tasks.some(hasAlertCheck)) return false
+  if (spec.tasks.some(hasAlertCheck) || spec.tasks.some(hasServiceCheck)) return false
   // Capacity reports have neither ports nor devices.
   if (fixedPorts(spec).length + stablePortNames(spec).length > 0) return false
   if (hasDevices(slotResources(spec))) return false

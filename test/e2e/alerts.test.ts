@@ -94,4 +94,16 @@ test('an alert check reports the problem of a service, and leaves its instance a
   )
 })
 
+test('a service that has only standbys is a problem until one of them takes over', async () => {
+  const file = `${cluster.directory}/primary`
+  const command = ['sh', '-c', `test $STARLING_SLOT = 0 -a -e ${file}`]
+  const job = sleeper('pair', 2, {}, { update: { minHealthyTime: '0s' } })
+  job.tasks[0].checks = [{ type: 'command', command, for: 'service', interval: '200ms' }]
+  await said(agent(), 'run - --wait', JSON.stringify(job))
+  for (const verb of ['alerts', 'status pair']) await says(agent(), verb, /are\s+standbys/)
+  writeFileSync(file, '')
+  const isOver = async () => (await agent().get('/v1/jobs/pair')).alert === undefined
+  await until(isOver, 'it has a primary', 60_000)
+})
+
 test.run()

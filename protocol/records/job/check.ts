@@ -169,3 +169,7 @@ export type CheckSpec = Infer<typeof checkSchema>
 export function hasAlertCheck({ checks }: { readonly checks: readonly CheckSpec[] }): boolean {
   return checks.some((check) => check.for === 'alert')
 }
+
+export function hasServiceCheck({ checks }: { readonly checks: readonly CheckSpec[] }): boolean {
+  return checks.some((check) => check.for === 'service')
+}
