@@ -192,7 +192,9 @@ export class Shards implements ShardFacts {
     if (change.members.length > 0) this.#ringVersion = undefined
     if (this.#concernsOwnJob(change)) this.#parts.own.onPolicyChanged(now)
     this.#followSwitch(now)
-    if (change.members.includes(replica.self)) this.#parts.own.onNodeChanged(now)
+    // A second uncordon changes no member, but its newer stamp also asks for a list.
+    if (change.members.includes(replica.self) || keys.includes(kinds.drain.key(replica.self)))
+      this.#parts.own.onNodeChanged(now)
     if (this.#wasOn && change.recounted.includes(replica.self)) this.#onOwnLoadChanged(now)
   }
 

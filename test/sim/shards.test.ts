@@ -325,4 +325,15 @@ shards('quiet members do the same as full cores', () => {
   })
 })
 
+shards('a host answers each uncordon with a list, also if it was not cordoned', () => {
+  const cluster = new Cluster()
+  cluster.submit()
+  const [asked, host] = cluster.up()
+  for (const cordoned of [true, false, false]) {
+    assert.ok(cluster.ask({ type: 'cordon-node', member: host.id, cordoned }).ok)
+    cluster.run(10 * second)
+    assert.not(asked.core.view().owesList(host.id))
+  }
+})
+
 shards.run()
