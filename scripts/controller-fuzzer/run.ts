@@ -110,15 +110,27 @@ async function recover(world: World): Promise<void> {
   endFaults(world)
   world.phase = 'recovery'
   await world.advance(2 * stepMs)
-  const admin = world.nodes()[0]!
+  let admin = world.nodes()[0]!
   for (const member of world.destroyed)
     world.spawn(admin.request({ type: 'forget-node', member, copies: null }))
   for (const member of world.drained)
     world.spawn(admin.request({ type: 'drain-node', member, draining: false, copies: null }))
-  for (const subject of world.subjects.values()) world.spawn(subject.repair?.(admin))
+  const unrepaired = new Set(world.subjects.values())
+  const repair = (): void => {
+    for (const subject of unrepaired)
+      world.spawn(subject.repair?.(admin).then(() => void unrepaired.delete(subject)))
+  }
+  repair()
   const end = world.now + recoveryMs
-  do await world.advance(stepMs + world.random.below(1000))
-  while (pendingIn(world).length > 0 && world.now < end)
+  do {
+    await world.advance(stepMs + world.random.below(1000))
+    // An upgrade can restart the admin's agent, which ends the repairs that run there.
+    const nodes = world.nodes()
+    if (nodes.length > 0 && !nodes.includes(admin)) {
+      admin = nodes[0]!
+      repair()
+    }
+  } while (pendingIn(world).length > 0 && world.now < end)
   for (const text of pendingIn(world)) world.fail('progress', text)
 }
 
