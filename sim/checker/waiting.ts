@@ -5,6 +5,7 @@
 
 import type { JobView } from '../../protocol/contract/view.ts'
 import { isUnderPolicy } from '../../protocol/network-policy/restrictions.ts'
+import { wasScaledAway } from '../../protocol/placement/job/stop-reasons.ts'
 import { isLive } from '../../protocol/records/allocation.ts'
 import { slotResources } from '../../protocol/records/job/job.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
@@ -178,7 +179,10 @@ function keptPlaces({ core }: Machine, except: string): Taken[] {
   })
 }
 
-/** Until a newer version is stable, a slot of another job also keeps the size that it had in the last stable one. */
+/**
+ * Until a newer version is stable, a slot of another job also keeps the size that it had in the last stable one.
+ * A preemption or a scale-down ends that.
+ */
 function keptForRollbacks({ core }: Machine, except: string): Taken[] {
   const view = core.view()
   return view
@@ -187,7 +191,13 @@ function keptForRollbacks({ core }: Machine, except: string): Taken[] {
       const stable = kinds.proven.read(view.record(kinds.proven.key(id))?.body ?? null)?.version
       if (stable === version) return []
       const bodies = view.allocations({ job: id }).map(({ body }) => body)
-      return bodies.filter((body) => body.version === stable && body.slot < count)
+      const slots = Map.groupBy(bodies, ({ slot }) => slot).values()
+      return [...slots].flatMap((ofSlot) => {
+        const gaveUp = ofSlot.findLastIndex((body) => body.preemptedFor || wasScaledAway(body))
+        return ofSlot
+          .slice(gaveUp + 1)
+          .filter((body) => body.version === stable && body.slot < count)
+      })
     })
 }
 
