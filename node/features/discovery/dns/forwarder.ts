@@ -36,7 +36,8 @@ export class Forwarder {
   readonly #files: ResolverFiles
   readonly #port: number
   #open = 0
-  #silent = { resolver: '', until: 0 }
+  /** Until when each resolver is asked last. */
+  readonly #silent = new Map<string, number>()
 
   constructor(range: AddressRange, files: ResolverFiles = usualFiles, port = 53) {
     this.#range = range
@@ -56,8 +57,9 @@ export class Forwarder {
       let helpless: Buffer | undefined
       for (const resolver of await this.#resolvers()) {
         const answer = await (isUdp ? askByUdp : askByTcp)(query, resolver, this.#port)
-        if (answer === undefined) this.#silent = { resolver, until: performance.now() + silenceMs }
-        else if (!helplessCodes.includes(answer[3]! & 15)) return answer
+        if (answer === undefined) this.#silent.set(resolver, performance.now() + silenceMs)
+        else this.#silent.delete(resolver)
+        if (answer !== undefined && !helplessCodes.includes(answer[3]! & 15)) return answer
         helpless ??= answer
       }
       return helpless
@@ -67,8 +69,9 @@ export class Forwarder {
   }
 
   async #resolvers(): Promise<string[]> {
-    const { resolver, until } = this.#silent
-    const isSilent = (each: string) => Number(each === resolver && performance.now() < until)
+    for (const [resolver, until] of this.#silent)
+      if (until <= performance.now()) this.#silent.delete(resolver)
+    const isSilent = (each: string) => Number(this.#silent.has(each))
     return (await resolversOf(this.#files, this.#range)).sort((a, b) => isSilent(a) - isSilent(b))
   }
 }

@@ -92,6 +92,25 @@ serving('the next resolver is asked if one is silent or cannot help', async () =
   close()
 })
 
+serving('all silent resolvers are asked last', async () => {
+  const asked: string[] = []
+  const live = await bound()
+  const { port } = live.address()
+  const others = [await bound('127.0.0.2', port), await bound('127.0.0.3', port), live]
+  const addresses = others.map((each) => each.address().address)
+  for (const other of others)
+    other.on('message', (bytes, client) => {
+      asked.push(other.address().address)
+      if (other === live) other.send(bytes, client.port, client.address)
+    })
+  const machine = addresses.map((each) => `nameserver ${each}\n`)
+  const { ask, close } = await serverWith(machine.join(''), port)
+  for (const name of ['one.example', 'two.example']) await ask(name)
+  for (const other of others) other.close()
+  close()
+  assert.equal(asked, [...addresses, host])
+})
+
 serving('a name without a dot can be one of the search list of the machine', async () => {
   const other = await bound()
   const asked: string[] = []
