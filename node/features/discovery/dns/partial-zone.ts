@@ -3,7 +3,7 @@ import { domain, serviceOfLabels } from '../../../tasks/services/full-names.ts'
 import type { NameTable } from '../table.ts'
 import { mesosDomain, publicDomains, virtualDomain, withoutKubernetes } from './answers.ts'
 import { labelsIn, type Query, rcodes } from './query.ts'
-import { type Asked, writeReply } from './reply.ts'
+import { type Asked, isTruncated, writeReply } from './reply.ts'
 
 const clusterDomains = [domain, mesosDomain, virtualDomain, 'svc', 'svc.cluster.local']
 /** A and SRV. An empty answer of another type is right for every service. */
@@ -38,9 +38,8 @@ export function servedIn({ services }: NameTable): Set<string> {
 export function withoutDenial(reply: Buffer, asked: Asked, mayBeService: boolean): Buffer {
   const name = labelsIn(asked.query.name).join('.')
   if (!mayBeService && !clusterDomains.some((each) => name.endsWith(`.${each}`))) return reply
-  const isTruncated = (reply[2]! & 2) !== 0
   const isEmpty =
-    reply.readUInt16BE(6) === 0 && !isTruncated && endpointTypes.includes(asked.query.type)
+    reply.readUInt16BE(6) === 0 && !isTruncated(reply) && endpointTypes.includes(asked.query.type)
   const isDenial = isEmpty || (reply[3]! & 15) === rcodes.noSuchName
   return isDenial ? writeReply(asked, [], rcodes.failed) : reply
 }

@@ -51,11 +51,15 @@ export function writeUnknownVersion({ bytes, query }: Asked, edns: Edns): Buffer
   return reply
 }
 
+export function isTruncated(reply: Buffer): boolean {
+  return ((reply[2] ?? 0) & 0x02) !== 0
+}
+
 let turn = 0
 
 /** Each reply begins with another record, since many clients only use the first one. */
 function fitting(records: PackedRecords, room: number): PackedRecords {
-  if (records.length < 2) return records
+  if (records.length < 2) return (records[0]?.length ?? 0) > room ? [] : records
   const first = turn++ % records.length
   const turned = [...records.slice(first), ...records.slice(0, first)]
   let left = room

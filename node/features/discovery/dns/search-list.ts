@@ -7,37 +7,41 @@ import { decode, encode } from '@dnsquery/dns-packet'
 import { attempt } from '../../../base/attempt.ts'
 import type { PackedRecords } from './answers.ts'
 import type { Forwarder } from './forwarder.ts'
-import { labelsIn, type Query } from './query.ts'
+import { labelsIn, type Query, rcodes } from './query.ts'
 import { type DnsRecord, toBytes } from './records.ts'
+import { isTruncated } from './reply.ts'
 
 const recursionDesired = 1 << 8
 
-/** Resolves with the records of the first domain that has the name, or with undefined if none has. */
+/** Resolves with the records of the first domain that has the name, or with the code of a denial. */
 export async function searchFor(
   { name, type }: Pick<Query, 'name' | 'type'>,
   forwarder: Forwarder,
-): Promise<PackedRecords | undefined> {
+): Promise<PackedRecords | number> {
   const [short] = labelsIn(name)
   for (const domain of await forwarder.searchList()) {
     const found = await askFor(`${short}.${domain}`, type, forwarder)
-    if (found !== undefined) return found
+    if (typeof found !== 'number') return found
   }
-  return undefined
+  // Also after a failure: musl waits for seconds unless it hears that there is no such name.
+  return rcodes.noSuchName
 }
 
-/** Resolves with undefined if there is no such name, and with an empty list if it has no records of this type. */
+/** Resolves with the code of a denial or a failure, and with an empty list if the name has no records of this type. */
 export async function askFor(
   name: string,
   type: number,
   forwarder: Forwarder,
-): Promise<PackedRecords | undefined> {
+): Promise<PackedRecords | number> {
   const questions = [{ name, type: 'A' }] as const
   const query = Buffer.from(encode({ type: 'query', flags: recursionDesired, questions } as never))
   // The library only takes types that it knows by name.
   query.writeUInt16BE(type, query.length - 4)
-  const reply = await forwarder.ask(query, true)
+  const byUdp = await forwarder.ask(query, true)
+  const reply = byUdp && isTruncated(byUdp) ? await forwarder.ask(query, false) : byUdp
   const packet = reply && attempt(() => decode(reply))
-  if (packet?.rcode !== 'NOERROR') return undefined
+  if (packet?.rcode === 'NXDOMAIN') return rcodes.noSuchName
+  if (packet?.rcode !== 'NOERROR') return rcodes.failed
   const wanted = packet.questions?.[0]?.type
   return (packet.answers ?? [])
     .filter((each) => each.type === wanted)

@@ -139,10 +139,11 @@ export class DnsServer {
     const { bytes, query, isUdp } = asked
     if (alias === undefined && !isShort(query))
       return (await this.#forwarder.ask(bytes, isUdp)) ?? writeReply(asked, [], rcodes.failed)
-    // musl waits for seconds unless it hears that there is no such name.
     const found = await (alias === undefined
       ? searchFor(query, this.#forwarder)
       : askFor(alias, query.type, this.#forwarder))
-    return writeReply(asked, found ?? [], found === undefined ? rcodes.noSuchName : rcodes.none)
+    return typeof found === 'number'
+      ? writeReply(asked, [], found)
+      : writeReply(asked, found, rcodes.none)
   }
 }

@@ -13,6 +13,7 @@ import { Forwarder, resolversOf } from '../../../../../node/features/discovery/d
 import { readFrames, toFrame } from '../../../../../node/features/discovery/dns/frames.ts'
 import { DnsServer } from '../../../../../node/features/discovery/dns/server.ts'
 import { AddressRange, usualRange } from '../../../../../protocol/discovery/address-range.ts'
+import { freePorts } from '../../../../../scripts/cluster/ports.ts'
 import { query, table } from './fixture.ts'
 
 const serving = suite('DNS server')
@@ -40,8 +41,8 @@ async function serverWith(resolvers: string, port?: number) {
   const socket = await bound()
   server.serveUdp(socket, host)
   const client = await bound()
-  const ask = async (name: string) => {
-    client.send(query(name), socket.address().port, host)
+  const ask = async (...question: Parameters<typeof query>) => {
+    client.send(query(...question), socket.address().port, host)
     const [bytes] = await once(client, 'message')
     return decode(bytes)
   }
@@ -109,6 +110,50 @@ serving('all silent resolvers are asked last', async () => {
   for (const other of others) other.close()
   close()
   assert.equal(asked, [...addresses, host])
+})
+
+serving('an alias has the whole answer of its target, and is denied only with it', async () => {
+  const [truncated, failed, noSuchName] = [1 << 9, 2, 3]
+  const answer = (bytes: Buffer, isUdp: boolean): Buffer => {
+    const { id, questions } = decode(bytes)
+    const { name, type } = questions![0]!
+    const flags =
+      { 'failed.test': failed, 'gone.test': noSuchName }[name] ?? (isUdp ? truncated : 0)
+    const records =
+      type === 'TXT'
+        ? [{ name, type, data: Array(4).fill('x'.repeat(200)) }]
+        : Array.from({ length: 60 }, (_, i) => ({ name, type, data: `192.0.2.${i}` }))
+    const answers = flags === 0 ? records : []
+    return Buffer.from(encode({ type: 'response', id, flags, questions, answers } as never))
+  }
+  const [port] = (await freePorts(1)) as [number]
+  const byUdp = await bound(host, port)
+  byUdp.on('message', (bytes, from) => byUdp.send(answer(bytes, true), from.port, from.address))
+  const byTcp = createServer((client) =>
+    readFrames(client, (bytes) => client.end(toFrame(answer(bytes, false)))),
+  )
+  await once(byTcp.listen(port, host), 'listening')
+  const { server, ask, close } = await serverWith(`nameserver ${host}\n`, port)
+  const aliases = { big: 'big.test', failed: 'failed.test', gone: 'gone.test' }
+  server.update({ ...table, aliases, resolvers: { '': host } })
+  const replies = [
+    await ask('big'),
+    await ask('big', 'TXT'),
+    await ask('failed'),
+    await ask('gone'),
+  ]
+  byUdp.close()
+  byTcp.close()
+  close()
+  assert.equal(
+    replies.map(({ rcode, flag_tc, answers }) => [rcode, flag_tc, answers!.length]),
+    [
+      ['NOERROR', true, 30],
+      ['NOERROR', true, 0],
+      ['SERVFAIL', false, 0],
+      ['NXDOMAIN', false, 0],
+    ],
+  )
 })
 
 serving('a name without a dot can be one of the search list of the machine', async () => {
