@@ -4,6 +4,7 @@ import type { IncomingMessage } from 'node:http'
 import { http } from '../../../base/http.ts'
 import { proxySource } from '../../../base/proxied.ts'
 import type { Instance } from '../../discovery/table.ts'
+import { ingressLimits } from '../table/limits.ts'
 import type { Authenticator } from '../table/table.ts'
 import type { Exchange, Headers } from './exchange.ts'
 import { forwardedHeaders, passedOn } from './headers.ts'
@@ -45,7 +46,8 @@ export async function askAuthenticator(
 async function ask({ host, port }: Instance, path: string, headers: Headers): Promise<Verdict> {
   const source = host.startsWith('127.') && { localAddress: proxySource }
   const signal = AbortSignal.timeout(answerMs)
-  const request = http.get({ host, port, path, headers, agent, signal, ...source })
+  const maxHeaderSize = ingressLimits.headerBytes
+  const request = http.get({ host, port, path, headers, agent, signal, maxHeaderSize, ...source })
   request.on('error', () => undefined)
   const [response] = (await once(request, 'response', { signal })) as [IncomingMessage]
   let body = Buffer.alloc(0)

@@ -142,9 +142,10 @@ export class Front {
   }
 
   #createHttp2() {
-    const { streams, headerBytes, keepAliveMs } = ingressLimits
+    const { streams, headerBytes, headerFields, keepAliveMs } = ingressLimits
     const server = http2.createServer({
       settings: { maxConcurrentStreams: streams, maxHeaderListSize: headerBytes },
+      maxHeaderListPairs: headerFields,
       maxSessionMemory: 32,
     })
     server.on('session', (session) => {

@@ -67,6 +67,7 @@ export class Http2Upstream implements Upstream {
     socket.allowHalfOpen = false
     const options = {
       createConnection: () => socket.resume(),
+      maxHeaderListPairs: ingressLimits.headerFields,
       maxSessionMemory: sessionMib,
       settings: { enablePush: false },
     }

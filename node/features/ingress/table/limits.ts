@@ -9,6 +9,8 @@ export const ingressLimits = {
   /** At once in one connection of HTTP/2. */
   streams: 128,
   headerBytes: 32 * 1024,
+  /** In HTTP/2 each cookie is a field, and counts 32 bytes more than its length. So `headerBytes` is reached first. */
+  headerFields: 1024,
   /** For the handshake of TLS, and for the head of a request. */
   headMs: 15_000,
   /** It is longer than the 60 s of most load balancers, so that those close a connection first. */

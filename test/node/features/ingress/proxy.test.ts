@@ -259,6 +259,27 @@ proxy('binary values of gRPC stay apart', async () => {
   assert.match(seen.join(' '), 'm-bin AQ m-bin Ag')
 })
 
+proxy('HTTP/2 carries as many cookies as a browser keeps, in both directions', async () => {
+  const cookie = Array.from({ length: 180 }, (_, i) => `c${i}=1`)
+  route(rule('*', [good]))
+  const answer = await askByHttp2(http, 'a/', { headers: { cookie: cookie as never } })
+  assert.is(seenIn(answer).headers.cookie, cookie.join('; '))
+  const server = createHttp2Server().on('stream', (stream: ServerHttp2Stream) =>
+    stream.respond({ 'set-cookie': cookie }, { endStream: true }),
+  )
+  route(rule('*', [await listening(server)], { protocol: 'http2' }))
+  assert.equal((await ask(http, 'a/')).headers['set-cookie'], cookie)
+})
+
+proxy('an authenticator may send as large headers as an instance', async () => {
+  const verifier = await serving((_, response) =>
+    response.setHeader('token', 'x'.repeat(20_000)).end(),
+  )
+  const authenticator = { path: '/', instances: [verifier] }
+  route(rule('*', [good], { guards: [{ forwardAuth: { url: 'http://auth/' }, authenticator }] }))
+  assert.is((await ask(http, 'a/')).status, 200)
+})
+
 proxy('an instance that has all the streams that it allows gets another connection', async () => {
   const held: ServerHttp2Stream[] = []
   const server = createHttp2Server({ settings: { maxConcurrentStreams: 1 } })
