@@ -97,8 +97,9 @@ export function rule(host: string, instances: readonly Instance[], more: Partial
 }
 
 /** Returns a key and its own certificate in PEM, or an empty text without openssl. */
-export function certificateFor(host: string): string {
-  const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes']
+export function certificateFor(host: string, keyType: 'ec' | 'rsa' = 'ec'): string {
+  const size = keyType === 'ec' ? 'ec_paramgen_curve:P-256' : 'rsa_keygen_bits:2048'
+  const kind = ['-newkey', keyType, '-pkeyopt', size, '-nodes']
   const names = ['-subj', `/CN=${host}`, '-addext', `subjectAltName=DNS:${host}`]
   return (
     spawnSync('openssl', ['req', '-x509', ...kind, ...names, '-keyout', '-'], { encoding: 'utf8' })

@@ -8,6 +8,7 @@ import {
 } from 'node:http2'
 import { connect, createServer as createTcpServer, type Socket } from 'node:net'
 import { buffer, text } from 'node:stream/consumers'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
@@ -347,6 +348,40 @@ skipIf(needsOpenssl, proxy)(
     await once(socket, 'secureConnect')
     assert.is(socket.alpnProtocol, 'h2')
     socket.destroy()
+  },
+)
+
+skipIf(needsOpenssl, proxy)(
+  'the default certificate does not hide one with another type of key',
+  async () => {
+    const own = certificateFor('rsa.test', 'rsa')
+    front.setCertificates({ '*.safe.test': ca, 'rsa.test': own, '*': certificateFor('default') })
+    // The handshake comes in pieces.
+    const relay = await listening(
+      createTcpServer((client) => {
+        const server = connect(https, '127.0.0.1').setNoDelay()
+        for (const each of [client, server]) each.on('error', () => undefined)
+        server.pipe(client).once('close', () => server.destroy())
+        client.on('data', async (bytes: Buffer) => {
+          client.pause()
+          for (let at = 0; at < bytes.length; at += 3) {
+            server.write(bytes.subarray(at, at + 3))
+            await nextTurn()
+          }
+          client.resume()
+        })
+      }),
+    )
+    const served = []
+    for (const port of [https, relay.port])
+      for (const servername of ['rsa.test', 'other.test', undefined]) {
+        const socket = connectTls(port, '127.0.0.1', { servername, rejectUnauthorized: false })
+        await once(socket, 'secureConnect')
+        served.push(socket.getPeerCertificate().subject.CN)
+        socket.destroy()
+      }
+    front.setCertificates({ '*.safe.test': ca })
+    assert.equal(served, Array(2).fill(['rsa.test', 'default', 'default']).flat())
   },
 )
 
