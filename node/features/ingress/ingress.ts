@@ -29,6 +29,8 @@ export interface IngressInit
 /** Changes come in groups. To read the table takes at most a tenth of the time. */
 const gatherMs = 20
 const restFactor = 10
+/** A certificate expires without a change of any record, and its host may have another one. */
+const resyncMs = 60_000
 /** An agent meets the others within a second or two of its start. */
 const acquaintanceMs = 10_000
 
@@ -36,6 +38,7 @@ export class Ingress {
   readonly #controller = new Controller({
     name: 'ingress-routes',
     afterChangeMs: gatherMs,
+    resyncMs,
     reconcile: () => this.#tell(),
   })
   readonly #init: IngressInit

@@ -7,7 +7,7 @@ import { requireEndpoints } from '../../api/services/require-endpoints.ts'
 import { buildIndexes } from '../../api/whole-cluster.ts'
 import { compareKeys, type SortKey } from '../../http/page.ts'
 import { failureOf } from './certificates/failures.ts'
-import { StoredCertificates } from './certificates/stored.ts'
+import { isFor, StoredCertificates, secretsOf } from './certificates/stored.ts'
 import { configs, type ProxyName } from './configs/configs.ts'
 import type { Place } from './configs/parts.ts'
 import type { ShownRoute } from './routes.ts'
@@ -172,11 +172,13 @@ export class Overview {
     if (typeof found !== 'object')
       return { problems: failure ? failed : typeof lack === 'string' ? [lack] : [] }
     const certifiedUntil = Math.max(0, found.leaf.validToDate.getTime())
-    const isFor = host === '*' || found.leaf.checkHost(host.replace('*', 'any')) !== undefined
     const problems = [
       ...failed,
+      ...secretsOf(secure)
+        .map((name) => stored.in(name))
+        .filter((each) => typeof each === 'string'),
       ...(certifiedUntil < view.time() ? ['the certificate has expired: update the secret'] : []),
-      ...(isFor ? [] : ['the certificate does not match the host: update the secret']),
+      ...(isFor(found, host) ? [] : ['the certificate does not match the host: update the secret']),
     ]
     return { certifiedUntil, problems }
   }

@@ -102,6 +102,16 @@ skipIf(ca === '' && 'there is no openssl', ingress)(
     await says(agent(), 'routes', /the certificate does not match the host/)
     await says(agent(), 'doctor', /safe.test: the certificate does not match the host/)
     await renew({})
+    // This object comes first among those of the host.
+    const second = ingressFor('safe.test')
+    second.metadata.name = 'api'
+    second.spec.tls[0]!.secretName = 'second'
+    second.spec.rules[0]!.http.paths[0]!.path = '/api'
+    second.spec.rules.push(...ingressFor('second.test').spec.rules)
+    await write(agent(), 'POST', ingressesOf('shop'), second)
+    await serves(http, 'second.test')
+    await serves(https, 'safe.test', { ca })
+    await says(agent(), 'routes', /the secret shop\/second.secret is not set/)
   },
 )
 

@@ -58,10 +58,17 @@ export class StoredCertificates {
     }
   }
 
-  /** Returns the certificate of the host, or what is wrong with its secret. Undefined if it names none. */
-  of({ host, secret, isAcme }: SecureHost): Certificate | string | undefined {
-    const name = secret ?? (isAcme ? acmePrefix + host : undefined)
-    return name === undefined ? undefined : this.in(name)
+  /** Returns the first valid certificate of the host, or else what its first secret has. Undefined if it names none. */
+  of(secure: SecureHost): Certificate | string | undefined {
+    const { host, isAcme } = secure
+    const all = [...secretsOf(secure), ...(isAcme ? [acmePrefix + host] : [])].map((name) =>
+      this.in(name),
+    )
+    if (all.length < 2) return all[0]
+    const now = this.#backend.view().time()
+    const isValid = (each: Certificate | string): boolean =>
+      typeof each === 'object' && each.leaf.validToDate.getTime() >= now && isFor(each, host)
+    return all.find(isValid) ?? all[0]
   }
 
   in(name: string): Certificate | string {
@@ -78,6 +85,14 @@ export class StoredCertificates {
     const secret = this.#backend.view().secret(name)
     return secret && this.#backend.sealer.open(name, secret.sealed)
   }
+}
+
+export function secretsOf({ secret, otherSecrets = [] }: SecureHost): string[] {
+  return secret === undefined ? [] : [secret, ...otherSecrets]
+}
+
+export function isFor({ leaf }: Certificate, host: string): boolean {
+  return host === '*' || leaf.checkHost(host.replace('*', 'any')) !== undefined
 }
 
 /** A value that is no text is an object with any fields, and to make a text of that can throw. */

@@ -164,9 +164,9 @@ function inOrderOfTrial(a: Rule, b: Rule): number {
 
 function secureHostsOf(offers: readonly Offer[]): SecureHost[] {
   const secure = offers.filter(({ route }) => route.tls !== undefined)
-  return [...Map.groupBy(secure, ({ place }) => place)].map(([host, same]) => ({
-    host,
-    secret: same.flatMap(({ route }) => route.tls?.secret ?? [])[0],
-    isAcme: same.some(({ route }) => route.tls?.acme),
-  }))
+  return [...Map.groupBy(secure, ({ place }) => place)].map(([host, same]) => {
+    const [secret, ...otherSecrets] = new Set(same.flatMap(({ route }) => route.tls?.secret ?? []))
+    const isAcme = same.some(({ route }) => route.tls?.acme)
+    return { host, secret, ...(otherSecrets.length > 0 && { otherSecrets }), isAcme }
+  })
 }

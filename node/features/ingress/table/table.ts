@@ -65,6 +65,8 @@ export interface SecureHost {
   readonly host: string
   /** The secret with its certificate. */
   readonly secret?: string | undefined
+  /** The secrets that other routes of the host name. They are tried if the first has no valid certificate. */
+  readonly otherSecrets?: readonly string[]
   /** An authority is asked for a certificate, unless the host has a secret. */
   readonly isAcme: boolean
 }
