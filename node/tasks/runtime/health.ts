@@ -20,6 +20,7 @@ import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import type { MeshAddresses } from '../../../protocol/records/mesh.ts'
 import { backoffMs } from '../../base/backoff.ts'
 import { timerMaxMs } from '../../base/timer.ts'
+import { within } from '../../base/within.ts'
 import type { MachineAddresses } from '../../cluster/machine/addresses.ts'
 import { type CheckResult, type CheckTarget, type Exec, runCheck } from './check.ts'
 import { firstLineOf } from './http-check.ts'
@@ -48,7 +49,7 @@ export interface CheckMonitorOptions {
   readonly beforeFailure?: (ref: TaskRef) => Promise<void>
   /** Where the ports of tasks are reached. @default the loopback */
   readonly machine?: Machine
-  /** Checks that run at the same time. Each has a socket or a process. @default 32 */
+  /** Checks that run at the same time, not counting slow ones. @default 32 */
   readonly concurrency?: number
   /** Returns a number in [0, 1). @default Math.random */
   readonly random?: () => number
@@ -75,6 +76,10 @@ export function nextState(
   return { passing: failures >= failuresMax ? false : before.passing, failures }
 }
 
+/** A check that takes longer gives up its place, so that tasks that hang do not delay the checks of others. */
+const slowMs = 1000
+/** Slow checks count too. Each has a socket or a process. */
+const runsMax = 512
 const firstDelayMs = 50
 /** Most tasks are up by then, and nobody has to hear how their checks failed before. */
 const patienceMs = 3000
@@ -110,13 +115,14 @@ interface Watched {
 
 export class CheckMonitor {
   readonly #options: CheckMonitorOptions
-  readonly #queue: PQueue
+  readonly #queue = new PQueue({ concurrency: runsMax })
+  readonly #places: PQueue
   readonly #random: () => number
   readonly #watched = new Map<string, Watched[]>()
 
   constructor(options: CheckMonitorOptions) {
     this.#options = options
-    this.#queue = new PQueue({ concurrency: options.concurrency ?? 32 })
+    this.#places = new PQueue({ concurrency: options.concurrency ?? 32 })
     this.#random = options.random ?? Math.random
   }
 
@@ -185,7 +191,7 @@ export class CheckMonitor {
 
   #schedule(check: Watched): void {
     if (!check.isWatched) return
-    const enqueue = () => this.#queue.add(() => this.#run(check))
+    const enqueue = () => this.#queue.add(() => this.#runInTurn(check))
     check.timer = setTimeout(enqueue, this.#delayMs(check)).unref()
   }
 
@@ -199,6 +205,15 @@ export class CheckMonitor {
     const heldMs = check.startedAtMs + durationMs(check.spec.delay ?? '0s') - performance.now()
     if (heldMs > 0 && !check.hasPassedBefore) return Math.min(timerMaxMs, Math.ceil(heldMs))
     return Math.round(delayMs * (1 - spread * this.#random()))
+  }
+
+  async #runInTurn(check: Watched): Promise<void> {
+    let run: Promise<void> | undefined
+    await this.#places.add(() => {
+      run = this.#run(check)
+      return within(run, slowMs, () => undefined)
+    })
+    await run
   }
 
   async #run(check: Watched): Promise<void> {

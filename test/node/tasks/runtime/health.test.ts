@@ -274,6 +274,26 @@ test('runs no more checks at once than it may', async () => {
   monitor.close()
 })
 
+test('checks that hang do not hold up those of other tasks', async () => {
+  const hanging = Promise.withResolvers<void>()
+  let hung = 0
+  const exec: Exec = async ({ allocation }) => {
+    if (allocation === 'other') return { exitCode: 0, output: '' }
+    hung++
+    await hanging.promise
+    return { exitCode: null, output: '' }
+  }
+  const { monitor, turns } = watching({ exec, concurrency: 2 })
+  const spec = taskWithChecks('web', { type: 'command', command: ['x'], interval: '100ms' })
+  for (const allocation of ['a', 'b']) monitor.watch(allocation, spec, {})
+  await until(() => hung === 2, 'both hang')
+  monitor.watch('other', spec, {})
+  await until(() => turns.length === 1, 'the other check passes')
+  assert.is(hung, 2)
+  monitor.close()
+  hanging.resolve()
+})
+
 test('the text of an alert stays current through a long outage, unlike that of other checks', () => {
   const afterTenReports = (spec) =>
     Array.from({ length: 10 }).reduce((ms) => longerPatienceMs(spec, ms), 3000)
