@@ -1,6 +1,6 @@
 /** Runs a short command beside a task, with the task's environment, working directory, user and resource limits. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { succeeds } from '../../base/attempt.ts'
+import { attempt, succeeds } from '../../base/attempt.ts'
 import { sleepWhile } from '../../base/controller/sleep.ts'
 import { systemTimers } from '../../base/controller/timers.ts'
 import { spawn } from '../../base/spawn.ts'
@@ -9,6 +9,7 @@ import { behindGate } from './clean-start.ts'
 import type { User } from './command.ts'
 import { kill } from './process-identity.ts'
 import { type ExecResult, RuntimeFailure } from './runtime.ts'
+import { killCommand } from './task-processes.ts'
 
 /** A check shows the last line of the output, and a person reads a page. */
 export const outputBytesMax = 65_536
@@ -67,13 +68,19 @@ export function execute(execution: Execution): Promise<ExecResult> {
       child.stderr!.destroy()
       resolve({ exitCode, output: output.text() + note })
     }
+    const giveUp = (note: string): void => {
+      // A scan of /proc fails if the agent has no descriptors left.
+      if (child.exitCode === null && child.signalCode === null)
+        attempt(() => killCommand(child.pid!))
+      finish(null, note)
+    }
     void joined?.then(() => {
       if (child.stdin!.destroyed) return
-      timer = setTimeout(() => finish(null, `timed out after ${timeoutMs} ms`), timeoutMs)
+      timer = setTimeout(() => giveUp(`timed out after ${timeoutMs} ms`), timeoutMs)
       child.stdin!.end('\n')
     })
     const endWithTask = () => finish(null, 'the task has ended')
-    const cancel = (): void => finish(null, 'cancelled')
+    const cancel = (): void => giveUp('cancelled')
     taskEnd?.addEventListener('abort', endWithTask)
     signal?.addEventListener('abort', cancel)
     if (taskEnd?.aborted) endWithTask()

@@ -63,7 +63,7 @@ async function findProcesses(task: TaskProcesses): Promise<number[]> {
 }
 
 /** Reads all of /proc, which takes 10 µs a process. It is for machines without control groups. */
-export function scan(task: TaskProcesses): ProcessStat[] {
+export function scan(task: Pick<TaskProcesses, 'markers' | 'wrapper'>): ProcessStat[] {
   const leader = readProcess(task.wrapper.pid)
   // If the pid belongs to another process by now, the session may too, and only the environment counts.
   const isReused = leader !== undefined && leader.startTicks !== task.wrapper.startTicks
@@ -106,6 +106,17 @@ const killTimeoutMs = 10_000
 /** Kills until none is left, as a process may fork while it is being killed. Resolves with those that did not die. */
 export async function killProcesses(task: TaskProcesses): Promise<number[]> {
   return await awaitEnd(task, killTimeoutMs, 'SIGKILL')
+}
+
+/**
+ * Kills a command that still runs, with its session, because programs such as `timeout` start their own process group.
+ * It does not wait, since the agent may lack the right to kill them.
+ */
+export function killCommand(pid: number): void {
+  const leader = readProcess(pid)
+  if (leader === undefined) return
+  for (const target of [-pid, pid]) kill(target, 'SIGKILL')
+  for (const { group } of scan({ markers: {}, wrapper: leader })) kill(-group, 'SIGKILL')
 }
 
 /** Kills the session of a command that ran beside the task. Resolves with the pids that did not die. */

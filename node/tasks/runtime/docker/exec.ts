@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from 'node:util'
 import type Docker from 'dockerode'
 import { tagVariable } from '../exec-tag.ts'
 import { BoundedOutput, outputBytesMax } from '../execute.ts'
-import { allPids, kill, readProcess } from '../process-identity.ts'
 import { type ExecOptions, type ExecResult, RuntimeFailure } from '../runtime.ts'
+import { killCommand } from '../task-processes.ts'
 import { readExec } from './engine/answers.ts'
 import { ask, inspect, inspectExec } from './engine/engine.ts'
 import { ignoreStatus } from './engine/failure.ts'
@@ -48,13 +48,7 @@ export async function executeInside(
 
 /** The engine has no request that ends a command, so we kill its session ourselves. */
 function killRun(pid: number, container: string): void {
-  if (!isOfContainer(pid, container)) return
-  for (const target of [-pid, pid]) kill(target, 'SIGKILL')
-  // Programs such as `timeout` start their own process group.
-  for (const each of allPids()) {
-    const stat = readProcess(each)
-    if (stat?.session === pid) kill(-stat.group, 'SIGKILL')
-  }
+  if (isOfContainer(pid, container)) killCommand(pid)
 }
 
 /** Returns the pid of a running command that begins with these words. */

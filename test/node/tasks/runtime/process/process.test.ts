@@ -241,7 +241,7 @@ test(
       runtime.exec(main('a'), ['sh', '-c', script], timeoutMs)
     const { exitCode, output } = await run('echo "is $COLOUR"; echo err >&2; exit 3')
     assert.equal([exitCode, ...output.trim().split('\n').sort()], [3, 'err', 'is blue'])
-    const late = await run('echo $$; sleep 1000', 2000)
+    const late = await run('timeout 60 sleep 60 & echo $!; wait', 2000)
     assert.is(late.exitCode, null)
     assert.match(late.output, /^\d+\ntimed out after 2000 ms$/)
     await until(() => !runs(Number.parseInt(late.output, 10)), 'its end')
