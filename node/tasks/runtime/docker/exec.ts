@@ -41,7 +41,11 @@ export async function executeInside(
     const { ExitCode } = await inspectExec(exec)
     return { exitCode: ExitCode, output: output.text() }
   }
-  killRun((await inspectExec(exec)).Pid, container)
+  const { Running, ExitCode, Pid } = await inspectExec(exec)
+  // The output stays open after the command's end while a child has it. One that has not begun has no pid.
+  if (!Running && Pid > 0 && ExitCode !== null && !signal?.aborted)
+    return { exitCode: ExitCode, output: output.text() }
+  killRun(Pid, container)
   const why = signal?.aborted ? 'cancelled' : `timed out after ${timeoutMs} ms`
   return { exitCode: null, output: output.text() + why }
 }

@@ -219,6 +219,13 @@ testDocker(
       break
     }
     assert.ok((await runtime.stats(main('a')))!.cpu > 50)
+    // Docker keeps the output open for 2 s more while a child has it.
+    const leavesChild = async () => {
+      // It reports ends in order, so this waits until it is done with earlier commands.
+      await runtime.exec(main('a'), ['true'], 30_000)
+      return await runtime.exec(main('a'), ['sh', '-c', 'sleep 60 & exit 4'], 1500)
+    }
+    await until(async () => (await leavesChild()).exitCode === 4, 'its exit code counts')
     assert.is(await runtime.stats(main('b')), undefined)
     assert.is((await failureOf(runtime.exec(main('b'), ['true'], 100))).code, 'not-running')
     assert.equal(told, [])
