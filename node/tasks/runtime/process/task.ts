@@ -176,6 +176,8 @@ export class ProcessTask {
       this.#othersUntilMs = performance.now() + graceMs
       this.#signalGroup(stopSignal)
     } else if (isRunning(command)) kill(command.pid, stopSignal)
+    // A suspended process handles no signal until it continues.
+    this.#signalGroup('SIGCONT')
   }
 
   async #kill(): Promise<void> {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { readProcess } from '../../../../../node/tasks/runtime/process-identity.ts'
 import type { TaskExit } from '../../../../../node/tasks/runtime/runtime.ts'
 import {
   exitedWith,
@@ -127,6 +128,17 @@ test(
       const exit = await bed.runtime.stop(main(allocation), 20_000)
       assert.equal(exit, exitedWith(4))
     }
+  }),
+)
+
+test(
+  'a suspended task can handle its stop signal',
+  withProcesses(async ({ runtime }) => {
+    const script = 'trap "exit 3" TERM; kill -STOP $$; while :; do sleep 0.05; done'
+    const start = processStart({ allocation: 'a', command: ['sh', '-c', script] })
+    const { pid } = await runtime.start(start)
+    await until(() => readProcess(pid!)?.state === 'T', 'it is suspended')
+    assert.equal(await runtime.stop(main('a'), 20_000), exitedWith(3))
   }),
 )
 
