@@ -54,7 +54,7 @@ import {
 } from '../tasks/runtime/environment.ts'
 import type { Guards } from '../tasks/runtime/guard/guards.ts'
 import type { CheckMonitor } from '../tasks/runtime/health.ts'
-import { runHandoff, startTask, stopTask } from '../tasks/runtime/hooks.ts'
+import { repeatAfterStart, runHandoff, startTask, stopTask } from '../tasks/runtime/hooks.ts'
 import type { PortTable } from '../tasks/runtime/ports.ts'
 import { type Runtime, RuntimeFailure, type TaskRef, taskKey } from '../tasks/runtime/runtime.ts'
 import type { Runtimes } from '../tasks/runtime/runtimes.ts'
@@ -291,7 +291,11 @@ export class Performer {
 
   /** After a failure no end of the task comes to remove its secrets. If it may run after all, its stop does that. */
   #startTask(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
-    return this.#launch(effect, mayBegin).catch((error) => {
+    const { runtimes, checks } = this.#world
+    const starting = effect.adopted
+      ? repeatAfterStart(runtimes, checks, effect)
+      : this.#launch(effect, mayBegin)
+    return starting.catch((error) => {
       const ref = { allocation: effect.allocation, task: effect.task.name }
       this.#world.features.runTaskHooks((hooks) => hooks.startFailed?.(effect, error))
       if (error instanceof RuntimeFailure && error.definite)
@@ -410,8 +414,8 @@ export class Performer {
   }
 }
 
-function needsOnlyDirectory({ task, volumes = [], mesh }: StartTask): boolean {
-  if (mesh?.address !== undefined) return false
+function needsOnlyDirectory({ task, volumes = [], mesh, adopted }: StartTask): boolean {
+  if (mesh?.address !== undefined || adopted !== undefined) return false
   const { process, artifacts = [], files = [] } = task
   return process !== undefined && volumes.length + artifacts.length + files.length === 0
 }

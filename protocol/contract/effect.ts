@@ -138,6 +138,8 @@ export interface StartTask {
   readonly sharedGpu?: number
   /** The task must not run after this time, unless `extend-lease` tells of a later one. Left out, it has no guard. */
   readonly guardedUntil?: Millis
+  /** An earlier agent has started the task, and only its `afterStart` command is run again. */
+  readonly adopted?: { readonly pid: number | null; readonly containerId: string | null }
 }
 
 /**

@@ -87,7 +87,7 @@ const delays = {
 }
 /** The first health check runs so long after the agent asks for it, as in node/tasks/runtime/health.ts. */
 const firstCheckUs = 50_000
-const handoffUs = 300_000
+const hookUs = 300_000
 const killed = 137
 const terminated = 143
 const million = 1_000_000
@@ -143,6 +143,7 @@ export class TaskRuntime {
     const { id } = effect
     const { life } = this.#machine
     const key = keyOf(effect.allocation, effect.task.name)
+    if (effect.adopted) return this.#repeatAfterStart(key, effect)
     const starting = this.#starting.get(key) ?? this.#drawStart(key, effect)
     const { beginsAtUs, endsAtUs } = starting
     const outcome = this.#outcome()
@@ -158,6 +159,13 @@ export class TaskRuntime {
         this.#machine.tell(life, failure(id, true))
       else this.#machine.tell(life, this.#started(key, effect))
     })
+  }
+
+  #repeatAfterStart(key: string, effect: StartTask): void {
+    const { life } = this.#machine
+    const answer = (): Event =>
+      this.#running.has(key) ? this.#started(key, effect) : failure(effect.id, true)
+    this.#later(hookUs, () => this.#machine.tell(life, answer()))
   }
 
   stop(effect: StopTask): void {
@@ -187,7 +195,7 @@ export class TaskRuntime {
     const answer: Event = isRunning
       ? { type: 'handoff-ended', id, exitCode: this.handoffs.run(effect, nowUs), output: '' }
       : failure(id, true)
-    this.#later(handoffUs, () => this.#machine.tell(life, answer))
+    this.#later(hookUs, () => this.#machine.tell(life, answer))
   }
 
   /** Adds a task that has already run for a while. */

@@ -100,6 +100,7 @@ export function drawJob(id: string, sizes: Sizes, random: Random): DrawnJob {
     },
     ...(sizes.setting && { files: [fileWith(sizes.setting)] }),
     ...(sizes.handoff && { handoff: ['wait', String(durationUs(sizes.handoff) / 1000)] }),
+    ...(sizes.handoff && { afterStart: ['true'] }),
     ports: hasPort ? [{ name: 'http' }] : [],
   }
   const constraints = sizes.constraints.map((each) => ({ ...each, operator: '=' }))

@@ -1,7 +1,10 @@
 /** What a user of another orchestrator expects of tasks that are processes, on two whole agents. In order. */
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { readOrEmpty } from '../../node/base/attempt.ts'
+import { readProcess, isRunning as runs } from '../../node/tasks/runtime/process-identity.ts'
 import { LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { untilAnswer } from '../../scripts/cluster/wait.ts'
 import {
@@ -210,5 +213,31 @@ e2e(
       await until(() => !each.taskAllocations().some(isOfIt), 'no process is left', boundMs)
   },
 )
+
+e2e('an afterStart command runs again after an agent restart, and its result counts', async () => {
+  const pathOf = (name) => join(cluster.directory, name)
+  const hookPids = () => readOrEmpty(pathOf('hooks')).split('\n').filter(Boolean).map(Number)
+  const hook = `echo $$ >> ${pathOf('hooks')}; until [ -e ${pathOf('warm')} ]; do sleep 0.1; done`
+  await submit(agent(0), {
+    id: 'warming',
+    constraints: [{ attribute: 'node.name', operator: '=', value: 'n1' }],
+    tasks: [
+      task(`echo $$ >> ${pathOf('tasks')}; exec sleep 3600`, { afterStart: ['sh', '-c', hook] }),
+    ],
+  })
+  await until(() => hookPids().length === 1, 'the command runs', boundMs)
+  const first = readProcess(hookPids()[0])
+  // Alone, so that no other node replaces the instance.
+  await agent(1).kill()
+  await agent(0).kill()
+  agent(0).start()
+  await until(() => hookPids().length === 2, 'the command runs again', boundMs)
+  assert.not(runs(first))
+  const isHealthy = async () => (await allocationsOf(agent(0), 'warming'))[0].healthy
+  assert.not(await isHealthy())
+  writeFileSync(pathOf('warm'), '')
+  await until(isHealthy, 'it is healthy', boundMs)
+  assert.match(readOrEmpty(pathOf('tasks')), /^\d+\n$/)
+})
 
 e2e.run()

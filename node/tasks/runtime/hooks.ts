@@ -1,9 +1,10 @@
 /** Starts and stops a task, with the commands that run beside it after its start and before its stop signal. */
 
 import type { Millis } from '../../../protocol/base/id.ts'
-import type { RunHandoff } from '../../../protocol/contract/effect.ts'
+import type { RunHandoff, StartTask } from '../../../protocol/contract/effect.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
 import { timerMaxMs } from '../../base/timer.ts'
+import { killTagged } from './exec-tag.ts'
 import type { CheckMonitor } from './health.ts'
 import {
   type Runtime,
@@ -27,14 +28,42 @@ const lastGraceMs = 2000
 export async function startTask(runtimes: Runtimes, task: TaskStart): Promise<TaskStarted> {
   const started = await runtimes.start(task)
   const command = task.spec.afterStart
-  if (command === undefined) return started
+  if (command !== undefined) await runAfterStart(runtimes, task, command, async (line) => line)
+  return started
+}
+
+/** Ends what is left of an earlier agent's `afterStart` command, and runs it again. It fails like `startTask`. */
+export async function repeatAfterStart(
+  runtimes: Runtimes,
+  checks: Pick<CheckMonitor, 'shown'>,
+  { id, allocation, task, adopted }: StartTask,
+): Promise<Event> {
+  const ref = { allocation, task: task.name }
+  const secretVariables = hiddenNamesOf(task)
+  await killTagged(afterStartTag(ref))
+  await runAfterStart(runtimes, ref, task.afterStart!, (output) =>
+    checks.shown({ ref, secretVariables }, { passing: false, output }),
+  )
+  return { type: 'task-started', id, ...ref, ...adopted! }
+}
+
+async function runAfterStart(
+  runtimes: Runtimes,
+  ref: TaskRef,
+  command: readonly string[],
+  withoutSecrets: (line: string) => Promise<string>,
+): Promise<void> {
   const { exitCode, output } = await runtimes
-    .exec(task, command, afterStartMs)
+    .exec(ref, command, afterStartMs, { tag: afterStartTag(ref) })
     .catch((error: Error) => ({ exitCode: null, output: error.message }))
-  if (exitCode === 0) return started
-  await runtimes.stop(task, lastGraceMs)
-  const message = `afterStart command failed: ${output.trim().split('\n').at(-1) || exitCode}`
-  throw new RuntimeFailure('start-failed', message, true)
+  if (exitCode === 0) return
+  const line = await withoutSecrets(output.trim().split('\n').at(-1)!)
+  await runtimes.stop(ref, lastGraceMs)
+  throw new RuntimeFailure('start-failed', `afterStart command failed: ${line || exitCode}`, true)
+}
+
+function afterStartTag({ allocation, task }: TaskRef): string {
+  return `after-start/${allocation}/${task}`
 }
 
 export async function runHandoff(

@@ -13,6 +13,7 @@ import {
   type Ended,
   ended,
   mayHaveRun,
+  owesAfterStart,
   restarted,
   settled,
   started,
@@ -81,7 +82,7 @@ export function onExited(run: TaskRun, end: Ended, facts: EndFacts, now: Millis)
   const ran = mayHaveRun(run, now)
   if (run.stopping !== null) return { ...ran, status: { ...ran.status, exitCode: end.exitCode } }
   if (run.starting !== null) return { ...ran, earlyExit: end }
-  return run.status.state === 'running' ? onEnded(run, end, facts, now) : run
+  return run.status.state === 'running' || owesAfterStart(run) ? onEnded(run, end, facts, now) : run
 }
 
 export function onStartFailed(
@@ -91,6 +92,8 @@ export function onStartFailed(
   now: Millis,
 ): TaskRun {
   const reason = startFailure(code, detail)
+  if (owesAfterStart(run) && isPutOff(code))
+    return { ...run, starting: null, wasStopAsked: false, retryAt: now + notDurableRetryMs }
   if (code === registryUnavailable) return startPutOff(run, now + registryRetryMs, reason)
   if (isPutOff(code)) return startPutOff(run, now + notDurableRetryMs)
   if (!definite) return startUnknown(run, reason, now)

@@ -14,7 +14,7 @@ import type { MeshAddresses } from '../../records/mesh.ts'
 import { sharedGpuOf } from '../fit/devices.ts'
 import { isStartupOver, passedChecks } from './health.ts'
 import type { RunStep, Step } from './step.ts'
-import { startAsked, stopAsked, type TaskRun } from './task-state.ts'
+import { owesAfterStart, startAsked, stopAsked, type TaskRun } from './task-state.ts'
 
 /** The default of a job. It is used for a task whose version of the job is no longer known. */
 export const stopGraceDefaultMs = 10_000
@@ -30,6 +30,7 @@ export function startTask(
   const { payload } = spec.run ?? {}
   const volumes = own.forTasks(spec, body)
   const sharedGpu = task.resources.gpuShare && sharedGpuOf(body.resources)
+  const { pid, containerId } = run.status
   const imageDigest = digestOf(body.images, task.name)
   const given = {
     ...(imageDigest !== undefined && { imageDigest }),
@@ -42,6 +43,7 @@ export function startTask(
       groupPorts: spec.tasks.filter(isInGroup).flatMap((each) => each.ports),
     }),
     ...(lease?.type === 'held' && { guardedUntil: lease.guardedUntil }),
+    ...(owesAfterStart(run) && { adopted: { pid, containerId } }),
   }
   out.push({ type: 'start-task', id, allocation, job, slot, task, ports, ...given })
   return startAsked(run, id)

@@ -44,6 +44,7 @@ import {
   type Ended,
   ended,
   type Kind,
+  owesAfterStart,
   reattached,
   restarted,
   settled,
@@ -288,6 +289,8 @@ export class TaskGroup {
     const cause =
       run.restartCause ?? movedAddress(run, spec) ?? changedImage(run) ?? failedCheck(run, step.now)
     if (cause !== null) return stopTask({ ...run, restartCause: cause }, body, step)
+    if (owesAfterStart(run) && !run.isUnobserved && spec !== undefined && run.spec !== undefined)
+      return startTask(run, run.spec, { spec, body, given: this.#owner.given }, step)
     return watchChecks(run, spec, body, step)
   }
 

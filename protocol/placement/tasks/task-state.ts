@@ -121,7 +121,13 @@ export function taskOf(job: JobSpec | undefined, status: TaskStatus): TaskRun {
   }
 }
 
+/** True if the task runs, and the result of its `afterStart` command was lost with an earlier agent. */
+export function owesAfterStart({ status }: TaskRun): boolean {
+  return status.state === 'starting' && (status.pid ?? status.containerId) !== null
+}
+
 export function startAsked(run: TaskRun, id: EffectId): TaskRun {
+  if (owesAfterStart(run)) return { ...run, starting: id, retryAt: null }
   invariant(
     !run.mayRun,
     'a task was started again before it was certain that its last run had ended',
@@ -301,6 +307,12 @@ export function reattached(
     ? assumed(run.spec?.checks ?? [], run.checks, facts.wasStandby)
     : run.checks
   if (run.isUnobserved && facts.unanswered.includes(kindOf(run))) return { ...run, checks }
+  if (found?.running && run.status.state === 'starting' && run.spec?.afterStart !== undefined) {
+    // This agent may have started it itself, before another runtime answered.
+    if (!run.isUnobserved) return run
+    const status = { ...run.status, pid: found.pid, containerId: found.containerId }
+    return mayHaveRun({ ...run, status, isUnobserved: false }, now)
+  }
   if (found?.running) {
     const startedAt = run.status.startedAt ?? now
     const { isWatched } = run

@@ -203,7 +203,7 @@ export const taskSchema = refine(
     ),
     afterStart: described(
       'A hook command that runs after each start. The task counts as started only if it exits with 0 within five ' +
-        'minutes. Otherwise the start fails.',
+        'minutes. Otherwise the start fails. If the agent restarts meanwhile, the command runs again.',
       optional(hook),
       ['/bin/warm-up'],
     ),

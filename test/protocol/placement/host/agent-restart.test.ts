@@ -90,6 +90,30 @@ restart('a start whose answer was lost is found', () => {
   assert.is(machine.body(id).tasks[0]!.pid, 77)
 })
 
+restart(
+  'an afterStart command whose result was lost runs again, and its task keeps running',
+  () => {
+    const tasks = [task({ afterStart: ['warm-up'] })]
+    assert.equal(lifeAfter({ tasks }, [found()]).effects, [])
+    for (const type of ['service', 'batch']) {
+      const { machine, effects } = lifeAfter(
+        { type, tasks },
+        [found()],
+        (before) => void before.place(),
+      )
+      assert.equal(effects, [`start-task ${id} server`], type)
+      assert.not(machine.body(id).healthy, type)
+      const { tries } = machine.body(id)
+      machine.failed(effects[0]!, { code: 'not-durable', definite: true })
+      assert.equal(machine.toDeadline().effects, effects, type)
+      assert.is(machine.lastEffects.find((each) => each.type === 'start-task')!.adopted.pid, 100)
+      machine.started(id)
+      assert.ok(machine.body(id).healthy, type)
+      assert.equal([machine.body(id).tasks[0]!.restarts, machine.body(id).tries], [0, tries])
+    }
+  },
+)
+
 restart('after a reboot nothing runs: it is started again in place, at the same ports', () => {
   const job = { tasks: [task({ ports: [{ name: 'http' }] })] }
   const { machine, effects } = lifeAfter(job, [], (before) => {
