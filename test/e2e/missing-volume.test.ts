@@ -1,11 +1,14 @@
 /** The directory of a volume is missing, as when its disk was not mounted after a reboot. */
-import { renameSync } from 'node:fs'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { contentIn } from '../../node/features/volumes/directories.ts'
 import { LocalCluster } from '../../scripts/cluster/cluster.ts'
-import { said, starling } from '../../scripts/testbed/client/command-line.ts'
+import { said, says, starling } from '../../scripts/testbed/client/command-line.ts'
 import { sleeper } from '../../scripts/testbed/client/shapes.ts'
+import { skipIf } from '../skip.ts'
 
 const test = suite('e2e/missing-volume')
 let cluster: LocalCluster
@@ -35,6 +38,37 @@ test('a move fails, and the volume stays where its data may return', async () =>
     items.map((each) => each.id),
     [id],
   )
+})
+
+const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0
+const withMounts = skipIf(!canMount && 'this user cannot mount a directory', test)
+
+withMounts('a volume whose disk is not mounted is neither used nor copied', async () => {
+  const asked = cluster.agents[0]!
+  const more = { volumes: [{ name: 'data', size: 8 }], update: { minHealthyTime: '0s' } }
+  await said(asked, 'run - --wait', JSON.stringify(sleeper('store', 1, {}, more)))
+  const [{ id, node }] = (await asked.get('/v1/volumes?job=store')).items
+  const host = cluster.agents.find(({ name }) => name === node)!
+  const [content, disk] = [contentIn(host.data, id), join(cluster.directory, 'disk')]
+  mkdirSync(disk)
+  writeFileSync(join(disk, 'rows'), 'rows')
+  const mount = () => execFileSync('mount', ['--bind', disk, content])
+  const archive = `volume archive ${id} ${join(cluster.directory, 'store.tar')}`
+  try {
+    mount()
+    await said(host, 'restart store --wait')
+    await host.killMachine()
+    execFileSync('umount', ['-l', content])
+    host.start()
+    await cluster.whole()
+    await says(host, 'status store', /disk is not mounted/)
+    assert.match((await starling(host, archive)).err, 'disk is not mounted')
+    mount()
+    await said(host, 'restart store --wait')
+    await said(host, archive)
+  } finally {
+    spawnSync('umount', ['-l', content])
+  }
 })
 
 test.run()

@@ -15,6 +15,7 @@ import { untilDrained } from '../../base/pass-on.ts'
 import { spawn } from '../../base/spawn.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { RuntimeFailure } from '../../tasks/runtime/runtime.ts'
+import { requireMounted } from './mount-point.ts'
 import { unreadable } from './snapshot/pax.ts'
 
 /** GNU tar says with this that a file was changed while it was read. */
@@ -42,6 +43,7 @@ export async function packDirectory(
   directory: string,
   { isInUse, excludeFrom }: Packing,
 ): Promise<Packed> {
+  await requireMounted(directory)
   const excluded = excludeFrom ? ['--anchored', '--no-wildcards', '-X', excludeFrom] : []
   const options = (await isGnu())
     ? ['-S', '--format=posix', '--numeric-owner', ...attributes, ...excluded]

@@ -10,6 +10,7 @@
  *   manifest     the archives of the newest copy, and the files in them
  *   at-rest      the newest copy has all that is in it. It is removed when a task begins
  *   copying/     the next archive, and the next versions of these two
+ *   mounted      the content is a mount point. See mount-point.ts
  *   command      the tag of a snapshot command that may still run
  * ```
  * A restore replaces this whole directory. So a copy that is under way loses `copying/`, and cannot be taken for a copy

@@ -5,18 +5,7 @@
  */
 
 import { randomUUID } from 'node:crypto'
-import {
-  chmod,
-  chown,
-  mkdir,
-  opendir,
-  readdir,
-  readFile,
-  realpath,
-  rename,
-  rm,
-  stat,
-} from 'node:fs/promises'
+import { chmod, chown, mkdir, opendir, readdir, realpath, rename, rm, stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { TaskVolume } from '../../../protocol/contract/effect.ts'
 import type { DockerSpec } from '../../../protocol/records/job/docker.ts'
@@ -28,6 +17,7 @@ import { type NodeFile, RuntimeFailure, type VolumeMount } from '../../tasks/run
 import type { TaskArtifacts } from '../artifacts/task-artifacts.ts'
 import { copyIn, copyToMount } from './artifact-copy.ts'
 import { mountMemory, unmountMemory } from './memory.ts'
+import { mountPoints, noteMount, requireMounted } from './mount-point.ts'
 import { restoreSnapshot, type StoredArchive } from './restore-snapshot.ts'
 import { makeOpenDirectory, prepareSubPath } from './sub-path.ts'
 
@@ -212,6 +202,10 @@ export class VolumeDirectories {
   }
 
   async #provide(directory: string, volume: TaskVolume, task: TaskSpec): Promise<void> {
+    if (volume.id !== null) {
+      await requireMounted(directory)
+      await noteMount(directory)
+    }
     await this.#make(directory, volume, task)
     for (const name of volume.directories ?? []) await makeOpenDirectory(directory, name)
   }
@@ -294,10 +288,5 @@ async function requireReplaceable(directory: string): Promise<void> {
 async function firstMountBelow(directory: string): Promise<string | undefined> {
   const real = await realpath(directory).catch(() => undefined)
   if (real === undefined) return undefined
-  const mounts = await readFile('/proc/self/mounts', 'utf8').catch(() => '')
-  const unescaped = (_: string, code: string) => String.fromCharCode(Number.parseInt(code, 8))
-  const places = mounts
-    .split('\n')
-    .map((line) => line.split(' ')[1]?.replace(/\\(\d{3})/g, unescaped))
-  return places.find((place) => place?.startsWith(`${real}/`))
+  return (await mountPoints()).find((place) => place.startsWith(`${real}/`))
 }

@@ -1,5 +1,5 @@
 /** What is checked before a volume is given up so that its slot continues from the newest copy. */
-import { stat } from 'node:fs/promises'
+import { readdir, stat } from 'node:fs/promises'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
@@ -8,6 +8,7 @@ import { firstLostArchive } from '../artifacts/kept-copies.ts'
 import { clusterOf } from '../artifacts/peers.ts'
 import { ArtifactStore } from '../artifacts/store.ts'
 import { contentIn } from './directories.ts'
+import { isUnmounted } from './mount-point.ts'
 
 /** Rejects with a RequestProblem if the volume is lost and its copy is not intact. */
 export async function checkRecovery(
@@ -42,7 +43,10 @@ async function requireCopy(
   )
 }
 
+/** A recovery erases a volume that is gone, so a mount point with files in it does not count. */
 async function isGone(directory: string): Promise<boolean> {
+  const names = (await isUnmounted(directory)) && (await readdir(directory).catch(() => undefined))
+  if (names && names.length === 0) return true
   return await stat(directory).then(
     () => false,
     ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',

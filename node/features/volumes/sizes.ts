@@ -16,6 +16,7 @@ import type { Runtime } from '../../tasks/runtime/runtime.ts'
 import { run } from './archive.ts'
 import { hasVolumes } from './copies.ts'
 import { contentOf, type VolumeDirectories } from './directories.ts'
+import { isUnmounted, noteMount } from './mount-point.ts'
 
 const resyncMs = 10_000
 /** `du` looks at each file, and needs a second for some 100,000 that the system remembers. */
@@ -107,6 +108,8 @@ export class VolumeSizes {
 
   /** What cannot be read does not count as gone. */
   async #measure(volume: VolumeView, content: string): Promise<number | undefined> {
+    if (await isUnmounted(content)) return undefined
+    await noteMount(content)
     const found = await walk(content)
     if (found === undefined || found.isComplete) return found?.mib
     return (await this.#askContainer(volume)) ?? Math.max(found.mib, volume.used)
