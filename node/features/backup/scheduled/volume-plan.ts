@@ -32,11 +32,11 @@ export function planVolumes(view: ClusterView, exclude: readonly string[]): Volu
     specOf(volume, view)?.replicated === true &&
     (groups.get(groupOf(volume))?.some(isInUse) ?? false)
   const names = new Set(current.map(nameOfVolume))
+  const isAwaited = (volume: VolumeView): boolean =>
+    (volume.state === 'left-behind' && isWanted(volume, view)) || awaitsRecovery(volume, view)
   const unavailable = all
-    .filter(
-      (each) => each.state === 'left-behind' && !each.isOfNode && !names.has(nameOfVolume(each)),
-    )
-    .filter((each) => isWanted(each, view) && !isReplicated(each))
+    .filter((each) => !each.isOfNode && !names.has(nameOfVolume(each)))
+    .filter((each) => isAwaited(each) && !isReplicated(each))
   const isBeingRemoved = ({ awaitsHandoff, job, slot }: VolumeView): boolean =>
     awaitsHandoff === true && slot >= (view.specs(job)?.count || Number.POSITIVE_INFINITY)
   const single = current.filter((each) => !isReplicated(each))
@@ -81,6 +81,13 @@ export function isInUse({ state }: VolumeView): boolean {
 
 export function isCurrent({ state }: VolumeView): boolean {
   return state !== 'left-behind' && state !== 'deleted'
+}
+
+/** Its data is in a snapshot, from which no volume has been made yet. The job may be stopped. */
+function awaitsRecovery({ member, id }: VolumeView, view: ClusterView): boolean {
+  const deletion = view.record(kinds.volumeDeletion.key(member, id))?.body ?? null
+  if (kinds.volumeDeletion.read(deletion)?.goesOn !== true) return false
+  return !view.volumes().some(({ follows }) => follows?.volume === id)
 }
 
 function isWanted(volume: VolumeView, view: ClusterView): boolean {

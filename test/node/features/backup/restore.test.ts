@@ -184,6 +184,26 @@ test('a backup from before a scale-down needs all of its instances', async () =>
   assert.is(await failureOf(world.restore()), 'succeeded')
 })
 
+for (const isMissing of [true, false])
+  test(`a backup lacks a stopped job's volume until its recovery ends (missing: ${isMissing})`, () => {
+    const spec = { id: 'db', count: 2, constraints: apart, volumes: [{ ...data, copies: 1 }] }
+    const world = new World(spec)
+    const { id: volume, slot } = world.saved.find(({ member }) => member === 'a')
+    const outcome = { at: 1, archives: ['0'.repeat(64)] }
+    world.tell('a', { type: 'volume-copied', volume, outcome })
+    assert.ok(world.request({ type: 'delete-job', job: 'db', ifMatch: null }).ok)
+    world.advance(30_000)
+    if (!isMissing) world.lose('a')
+    const lacking = () => planVolumes(world.view, []).unavailable.map(nameOfVolume)
+    const recovery = { type: 'delete-volume', member: 'a', volume, goesOn: true, isMissing }
+    assert.ok(world.request(recovery).ok)
+    world.advance(30_000)
+    assert.equal(lacking(), [`db/${slot}:data`])
+    world.submit('b', spec)
+    world.advance(60_000)
+    assert.equal(lacking(), [])
+  })
+
 test('a pending job does not take the capacity of a job that is being restored', async () => {
   const tasks = [{ name: 'main', process: { command: ['x'] }, resources: { cpu: 3000 } }]
   const world = new World({ tasks })
