@@ -107,6 +107,17 @@ secrets('a file with a secret is in memory, and has its newest value', async () 
   }
 })
 
+secrets('the failure of a snapshot command is reported without the secret', async () => {
+  const snapshot = ['sh', '-c', 'echo "refused $PASSWORD"; exit 1']
+  const tasks = [{ name: 'main', process: { command: ['sleep', '3600'] }, env, stopGrace: '1s' }]
+  const volumes = [{ name: 'data', size: 1, copies: 1, snapshot }]
+  await untilAgreed(cluster.agents)
+  await said(agent(0), 'run -', JSON.stringify({ id: 'shop/store', volumes, tasks }))
+  await says(agent(0), 'volumes', /ended with 1/)
+  assert.match(await said(agent(0), 'volumes'), 'ended with 1: refused [redacted]')
+  await said(agent(0), 'stop shop/store')
+})
+
 interface Place {
   readonly name: string
   readonly bytes: Buffer

@@ -141,7 +141,7 @@ export class TaskFailures {
 }
 
 /** Returns undefined if the instance may have had a value that is no longer known, and so cannot be redacted. */
-function secretValuesOf(backend: Backend, allocation: AllocationView): string[] | undefined {
+export function secretValuesOf(backend: Backend, allocation: AllocationView): string[] | undefined {
   const view = backend.view()
   const spec = specOf(view, allocation)
   if (spec === undefined) return undefined

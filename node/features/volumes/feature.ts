@@ -8,6 +8,7 @@ import { VolumeCopies } from './copies.ts'
 import { VolumeDirectories } from './directories.ts'
 import { VolumeExports } from './exports.ts'
 import { importRoute } from './import-route.ts'
+import { redactedExec } from './redacted-exec.ts'
 import { exportRoute, transferRoutes } from './routes.ts'
 import { VolumeSizes } from './sizes.ts'
 import { volumeHooks } from './task-hooks.ts'
@@ -32,7 +33,14 @@ export function volumesFeature(
   const wasUsed = (id: string): boolean =>
     kinds.volume.read(view().record(kinds.volume.key(self, id))?.body ?? null)?.isUsed === true
   const transfers = new VolumeTransfers(directories, network, tell, wasUsed)
-  const copies = new VolumeCopies({ self, directories, artifacts, runtimes, view, tell })
+  const copies = new VolumeCopies({
+    self,
+    directories,
+    artifacts,
+    runtimes: redactedExec(runtimes, backend),
+    view,
+    tell,
+  })
   const sizes = new VolumeSizes({ self, directories, dataDir, runtimes, timers, view, tell })
   const exports = new VolumeExports({ backend, directories, transfers, copies })
   const unclaimed = new Controller({
