@@ -31,6 +31,8 @@ export interface Packing {
   readonly isInUse: boolean
   /** A file with paths that are left out, one in each line. It needs GNU tar. */
   readonly excludeFrom?: string
+  /** Packs only this entry of the directory. */
+  readonly only?: string
 }
 
 export interface Packed {
@@ -41,14 +43,14 @@ export interface Packed {
 
 export async function packDirectory(
   directory: string,
-  { isInUse, excludeFrom }: Packing,
+  { isInUse, excludeFrom, only = '.' }: Packing,
 ): Promise<Packed> {
   await requireMounted(directory)
   const excluded = excludeFrom ? ['--anchored', '--no-wildcards', '-X', excludeFrom] : []
   const options = (await isGnu())
     ? ['-S', '--format=posix', '--numeric-owner', ...attributes, ...excluded]
     : []
-  const command = ['tar', '-c', ...options, '-f', '-', '-C', directory, '.']
+  const command = ['tar', '-c', ...options, '-f', '-', '-C', directory, only]
   const { child, ended } = run(command, isInUse ? changed : 0)
   const hash = createHash('sha256')
   // Node throws away what a program has written if nobody reads it when the program ends, so it is taken at once.

@@ -4,10 +4,11 @@
  */
 import { randomUUID } from 'node:crypto'
 import { lstat, mkdir, rename, rm, unlink, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { readOrEmpty } from '../../base/attempt.ts'
 import { killTagged } from '../../tasks/runtime/exec-tag.ts'
 import type { ExecResult } from '../../tasks/runtime/runtime.ts'
+import { packFiles, run, unpackInto } from './archive.ts'
 import { contentOf, temporaryName, type VolumeDirectories } from './directories.ts'
 
 const preparedName = '.starling-backup'
@@ -22,7 +23,7 @@ export async function runSnapshotCommand(
   const discard = async (tag: string): Promise<void> => {
     await killTagged(tag)
     const aside = temporaryName(id)
-    if (await takePrepared(directories, id, aside)) await directories.remove(aside)
+    if (await takePrepared(directories, id, aside, true)) await directories.remove(aside)
   }
   const earlier = readOrEmpty(tagFile)
   if (earlier !== '') await discard(earlier)
@@ -46,13 +47,33 @@ export async function takePrepared(
   directories: VolumeDirectories,
   id: string,
   aside: string,
+  isDiscarded = false,
 ): Promise<boolean> {
-  const from = join(contentOf(directories.directoryOf(id)), preparedName)
+  const content = contentOf(directories.directoryOf(id))
+  const from = join(content, preparedName)
   const to = contentOf(directories.directoryOf(aside))
   if (!(await lstat(from).catch(() => undefined))?.isDirectory()) return false
   await mkdir(directories.directoryOf(aside), { mode: 0o700 })
-  await rename(from, to)
-  if ((await lstat(to)).isDirectory()) return true
-  await unlink(to)
-  throw new Error(`${preparedName} is not a directory`)
+  try {
+    await rename(from, to).catch(async (error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EXDEV') throw error
+      // The volume is a disk of its own. Neither tar nor rm follows a link that the task puts in their way.
+      try {
+        await (isDiscarded ? mkdir(to) : copyPrepared(content, to))
+      } finally {
+        await run(['rm', '-rf', '--', from], 0).ended
+      }
+    })
+    if ((await lstat(to)).isDirectory()) return true
+    await unlink(to)
+    throw new Error(`${preparedName} is not a directory`)
+  } catch (error) {
+    await directories.remove(aside)
+    throw error
+  }
+}
+
+async function copyPrepared(content: string, to: string): Promise<void> {
+  await unpackInto(dirname(to), packFiles(content, { isInUse: false, only: preparedName }))
+  await rename(join(dirname(to), preparedName), to)
 }

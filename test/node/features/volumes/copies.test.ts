@@ -1,5 +1,6 @@
 /** Copies of a volume on other nodes, for which a directory stands here, and a slot that goes on with one. */
 
+import { execFileSync, spawnSync } from 'node:child_process'
 import {
   copyFile,
   mkdir,
@@ -24,6 +25,7 @@ import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { VolumeSpec } from '../../../../protocol/records/job/volume.ts'
 import { until } from '../../../../scripts/cluster/wait.ts'
+import { skipIf } from '../../../skip.ts'
 
 const suiteOfCopies = suite('node/features/volumes/copies')
 const minute = 60_000
@@ -345,5 +347,33 @@ suiteOfCopies(
     assert.is(await bed.copies.prepare(bed.volume, 'aside'), false)
   },
 )
+
+const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0
+const withMounts = skipIf(!canMount && 'this user cannot mount a directory', suiteOfCopies)
+
+withMounts('a prepared directory is also taken from a volume that is a mounted disk', async () => {
+  const content = bed.file('.')
+  const prepare = async () => {
+    await mkdir(bed.file('.starling-backup'))
+    await writeFile(bed.file('.starling-backup/old'), 'consistent')
+  }
+  bed.settings = { ...bed.settings, snapshot: ['dump'] }
+  execFileSync('mount', ['--bind', content, content])
+  try {
+    await prepare()
+    await bed.look()
+    assert.not.ok('failure' in bed.told[0]!.outcome)
+    assert.equal(await bed.found(), { old: 'consistent' })
+    await prepare()
+    bed.snapshot = { exitCode: 1, output: '' }
+    assert.match(await bed.copies.prepare(bed.volume, 'aside').catch(String), 'ended with 1')
+    assert.equal(
+      [await readdir(content), await bed.directories.list()],
+      [['large', 'old'], ['a.data']],
+    )
+  } finally {
+    execFileSync('umount', [content])
+  }
+})
 
 suiteOfCopies.run()
