@@ -14,6 +14,8 @@ import { print, printJson } from '../command.ts'
 import { counted } from './contents.ts'
 import type { OpenBackup } from './open-bucket.ts'
 
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
 export async function verify(backup: OpenBackup, isJson: boolean): Promise<void> {
   const { index, listed } = backup
   const problems =
@@ -59,11 +61,22 @@ async function verifyVolume({ read }: OpenBackup, { blob }: SavedVolume): Promis
   if (blob === undefined) throw new Error('it is not in this backup')
   // The archive sets the mode of the inner directory. The outer one keeps other users out.
   const outer = await mkdtemp(join(tmpdir(), 'starling-verify-'))
+  const content = read(blob)
+  let received: NodeJS.Signals | undefined
+  // A signal ends the command only after the decrypted data is removed.
+  const interrupt = (signal: NodeJS.Signals): void => {
+    received = signal
+    content.destroy()
+  }
+  for (const signal of signals) process.on(signal, interrupt)
   try {
     await mkdir(join(outer, 'data'))
-    await unpackInto(join(outer, 'data'), read(blob))
+    await unpackInto(join(outer, 'data'), content)
   } finally {
-    await run(['chmod', '-R', 'u+rwX', outer], 1).ended
-    await run(['rm', '-rf', outer], 0).ended
+    await run(['chmod', '-R', 'u+rwX', outer], 1).ended.catch(() => undefined)
+    await run(['rm', '-rf', outer], 0).ended.finally(() => {
+      for (const signal of signals) process.off(signal, interrupt)
+      if (received !== undefined) process.kill(process.pid, received)
+    })
   }
 }
