@@ -40,6 +40,22 @@ test('a move fails, and the volume stays where its data may return', async () =>
   )
 })
 
+test('a backup reads a volume that was never created as empty, and fails at a lost one', async () => {
+  const asked = cluster.agents[0]!
+  const tasks = [{ name: 'main', process: { command: ['true'], user: 'no-such-user' } }]
+  const job = { id: 'broken', tasks, volumes: [{ name: 'data', size: 8 }] }
+  await said(asked, 'run -', JSON.stringify(job))
+  await says(asked, 'volumes', /broken/)
+  const read = async (owner: string) => {
+    const [{ id, node }] = (await asked.get(`/v1/volumes?job=${owner}`)).items
+    const host = cluster.agents.find(({ name }) => name === node)!
+    const answer = await host.request('POST', `/v1/volumes/${id}/export`)
+    return `${answer.status} ${await answer.text()}`
+  }
+  assert.match(await read('broken'), /^200 \0+$/)
+  assert.match(await read('db'), 'No such file or directory')
+})
+
 const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0
 const withMounts = skipIf(!canMount && 'this user cannot mount a directory', test)
 

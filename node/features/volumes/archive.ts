@@ -92,6 +92,8 @@ export async function packInto(
 /** Every tar archive ends with at least so many zeros. `tar` says nothing if one is cut between two files. */
 const end = Buffer.alloc(1024)
 
+export const emptyArchive = Buffer.alloc(10_240)
+
 /** Resolves with the SHA-256 of the archive once all of it is on the disk. */
 export async function unpackInto(
   directory: string,
@@ -178,7 +180,7 @@ export function run(
       const reasons = said
         .trim()
         .split('\n')
-        .filter((line) => !/Exiting with failure/.test(line))
+        .filter((line) => !/Exiting with failure|is not recoverable/.test(line))
       const why = reasons.at(-1) || `${command[0]} was terminated`
       throw new RuntimeFailure(unreadable, why, true)
     },

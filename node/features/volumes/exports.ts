@@ -1,13 +1,15 @@
 /** Reads a volume for a backup, after its `snapshot` command has run. */
 import { json } from 'node:stream/consumers'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import { rollbackReason } from '../../../protocol/records/volume.ts'
 import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
 import { ask } from '../../api/proxy.ts'
 import { findVolume } from '../../api/volumes.ts'
+import { emptyArchive } from './archive.ts'
 import { snapshotMaxMs, type VolumeCopies } from './copies.ts'
-import { temporaryName, type VolumeDirectories } from './directories.ts'
+import { isThere, temporaryName, type VolumeDirectories } from './directories.ts'
 import type { VolumeTransfers } from './transfers.ts'
 
 export interface VolumeExportsInit {
@@ -47,6 +49,7 @@ export class VolumeExports {
     if (volume.member !== backend.self) throw new Error(`volume ${id} is on another node`)
     if (volume.isRolledBack) throw new Error(rollbackReason(id, volume.copiedAt !== null).message)
     if (mustRun && volume.allocation === null) throw new Error('its instance has stopped')
+    if (!mustRun && (await this.#isNotCreated(id))) return yield emptyArchive
     const aside = temporaryName(id)
     try {
       const isPrepared = await copies.prepare(volume, aside, signal)
@@ -54,5 +57,14 @@ export class VolumeExports {
     } finally {
       await directories.remove(aside)
     }
+  }
+
+  /** No task has come far enough to create its directory, so it has no data. */
+  async #isNotCreated(id: string): Promise<boolean> {
+    const { backend, directories } = this.#init
+    if (await isThere(directories.directoryOf(id))) return false
+    const record = backend.view().record(kinds.volume.key(backend.self, id))
+    const body = kinds.volume.read(record?.body ?? null)
+    return body !== undefined && !body.isUsed && body.used === undefined && body.copy === undefined
   }
 }

@@ -11,6 +11,7 @@ import type { Timers } from '../../../base/controller/timers.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import type { TaskArtifacts } from '../../artifacts/task-artifacts.ts'
 import type { DeletionGate } from '../../deletions/gate.ts'
+import { emptyArchive } from '../../volumes/archive.ts'
 import type { VolumeExports } from '../../volumes/exports.ts'
 import { type Bytes, encrypt, putBlob } from '../bucket/blobs.ts'
 import { Bucket, BucketFailure, type WritableBucket } from '../bucket/bucket.ts'
@@ -37,7 +38,6 @@ import {
 } from './volume-plan.ts'
 
 const checkMs = 30_000
-const emptyArchive = Buffer.alloc(10_240)
 
 export interface Sources {
   readonly backend: Backend
