@@ -124,10 +124,7 @@ function bucketRoutes(scheduler: BackupScheduler): Route[] {
       need: { role: 'operate', subject: 'cluster' },
       summary: 'Start a backup to the bucket now',
       answers: { 200: { shape: startedShape }, ...problemAnswers(404, 409, 503) },
-      async handle() {
-        await Promise.all([documents.schedule.readLatest(), documents.status.readLatest()])
-        return { id: await scheduler.begin(true) }
-      },
+      handle: async () => ({ id: await scheduler.beginManual() }),
     }),
     route({
       method: 'POST',

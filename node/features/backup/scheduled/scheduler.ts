@@ -30,7 +30,7 @@ const takeoverStepMs = 60_000
 const retry = { firstMs: 60_000, maxMs: 3 * backupMaxMs }
 /** When no data has moved for this long, the status says what the backup waits for. */
 const stalledMs = 10_000
-const cancelAttempts = 3
+const writeAttempts = 3
 
 interface OwnAttempt {
   readonly id: string
@@ -113,6 +113,20 @@ export class BackupScheduler {
     return id
   }
 
+  /** An agent may write the status at the same time, for example to end the attempt that its restart has broken off. */
+  async beginManual(): Promise<string> {
+    const { schedule, status } = this.documents
+    for (let attempt = 1; ; attempt++) {
+      await Promise.all([schedule.readLatest(), status.readLatest()])
+      try {
+        return await this.begin(true)
+      } catch (error) {
+        const isRace = error instanceof RequestProblem && error.code === 'version-mismatch'
+        if (!isRace || attempt >= writeAttempts) throw error
+      }
+    }
+  }
+
   /** Any agent can cancel a backup. The one that runs it stops when it sees the status. Resolves with its ID. */
   async cancel(): Promise<string> {
     for (let attempt = 1; ; attempt++) {
@@ -125,7 +139,7 @@ export class BackupScheduler {
       )
       const cancelled = { ...status, last: { ...status.last, isCancelled: true } }
       const reply = await this.documents.status.write(ended(cancelled, outcome, this.#now()))
-      if (!reply.ok && reply.problem.code === 'version-mismatch' && attempt < cancelAttempts)
+      if (!reply.ok && reply.problem.code === 'version-mismatch' && attempt < writeAttempts)
         continue
       toWritten(reply)
       this.#abortIfUnwanted()
