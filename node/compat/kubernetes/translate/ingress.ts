@@ -81,7 +81,7 @@ export const readIngress = remembered((object: KubeObject): ReadIngress => {
     routes,
     refusals,
     leftOut,
-    ignored: manner.ignored,
+    ignored: [...manner.ignored, ...unusedTlsHosts(object, paths)],
     allowsHttp: manner.allowHttp,
   }
 })
@@ -156,8 +156,25 @@ function rewritten(
 function tlsEntryOf({ spec }: KubeObject, host: string | undefined): Fields | undefined {
   return spec.tls?.find(
     ({ hosts = [] }: Fields) =>
-      hosts.length === 0 || hosts.includes(host) || hosts.includes(wildcardOver(host ?? '')),
+      hosts.length === 0 || hosts.some((each: string) => covers(each, host)),
   )
+}
+
+function covers(tlsHost: string, host: string | undefined): boolean {
+  return tlsHost === host || tlsHost === wildcardOver(host ?? '')
+}
+
+/** Certificates often have spare names. Those matter only if a rule without TLS takes their requests. */
+function unusedTlsHosts(object: KubeObject, paths: readonly Path[]): Remark[] {
+  const ruleHosts = [...new Set(paths.map(({ host }) => host))]
+  const plain = ruleHosts.filter((host) => tlsEntryOf(object, host) === undefined)
+  const isTaken = (name: string) => plain.some((host) => host === undefined || covers(host, name))
+  return (object.spec?.tls ?? []).flatMap(({ hosts = [] }: Fields, i: number) => {
+    const unused = hosts.filter((name: string) => !ruleHosts.some((host) => covers(name, host)))
+    const named = unused.length === hosts.length ? unused : unused.filter(isTaken)
+    const message = `is ignored for ${named.join(', ')}: a host gets its certificate only if a rule names it`
+    return named.length === 0 ? [] : [{ path: `spec.tls[${i}]`, message }]
+  })
 }
 
 function tlsOf(

@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { ingressesIn } from '../../../../node/compat/kubernetes/store/ingresses.ts'
+import { readIngress } from '../../../../node/compat/kubernetes/translate/ingress.ts'
 import { readRoutingTable } from '../../../../node/features/ingress/table/read.ts'
 import { service, World, workload } from './world.ts'
 
@@ -92,6 +93,24 @@ inWorld('an Ingress of another controller is neither judged nor served', async (
   assert.equal(tableOf(world).rules, [])
   assert.equal((await must('GET', `${ingresses}/plain`)).status.loadBalancer, {})
   await must('POST', ingresses, limited)
+})
+
+test('an Ingress warns of TLS hosts that no rule has', () => {
+  const [own] = ingress('web').spec.rules
+  const any = { http: own.http }
+  for (const [hosts, rules, expected] of [
+    [['shop.test'], [any], /^spec.tls\[0] is ignored for shop.test: /],
+    [['shop.test', 'www.test'], [own, any], /^spec.tls\[0] is ignored for www.test: /],
+    [['other.test'], [own], /^spec.tls\[0] is ignored for other.test: /],
+    [['*.test', 'test'], [own], /^$/],
+    [['shop.test'], [own, any], /^$/],
+    [undefined, [any], /^$/],
+  ]) {
+    const { ignored } = readIngress(
+      ingress('web', {}, { rules, tls: [{ hosts, secretName: 'key' }] }),
+    )
+    assert.match(ignored.map(({ path, message }) => `${path} ${message}`).join(), expected)
+  }
 })
 
 inWorld('the certificate of an issuer is served, and its solver is open', async (world, must) => {
