@@ -18,7 +18,7 @@ import { addWaiting, type WaitOptions, waitUntilStopped } from '../wait.ts'
 import { type Remembered, recall, remember } from './home.ts'
 import { jobsOfStack } from './prepare.ts'
 import { type ProjectFlags, projectOf, readable, withProjectFlags } from './project.ts'
-import { writeReleases } from './releases.ts'
+import { writePartial, writeReleases } from './releases.ts'
 
 interface DownOptions extends CommonOptions, WaitOptions, ProjectFlags {
   readonly volumes?: boolean
@@ -67,6 +67,7 @@ async function down(client: Client, stack: Target, options: DownOptions): Promis
   await stopInOrder(client, stack, jobs, options)
   await deleteSecrets(client, stack)
   await writeReleases(client, stack.name, [])
+  await writePartial(client, stack.name, false)
   if (options.volumes) await deleteVolumes(client, await volumesOf(client, stack), shared)
   else if (lines.length > 0) print('volumes kept; `starling down --volumes` deletes them\n')
   if (options.volumes || shared.volumes.length === 0)

@@ -18,9 +18,13 @@ export type Release = { readonly [job: string]: string }
 const releaseSchema = mapOf(unlimitedText)
 const releasesMax = 3
 
-function variablesOf(stack: string): { releases: string; rollback: string } {
+function variablesOf(stack: string): Record<'releases' | 'rollback' | 'partial', string> {
   const folder = ownFolder({ name: stack })
-  return { releases: `${folder}/releases`, rollback: `${folder}/rollback` }
+  return {
+    releases: `${folder}/releases`,
+    rollback: `${folder}/rollback`,
+    partial: `${folder}/partial`,
+  }
 }
 
 async function readVariable(client: Client, name: string): Promise<string | null> {
@@ -59,10 +63,29 @@ export async function writeReleases(
   const kept = releases.slice(0, releasesMax)
   while (JSON.stringify(kept).length > limits.variableLength) kept.pop()
   const names = variablesOf(stack)
-  const changes = {
+  await writeVariables(client, {
     [names.releases]: kept.length === 0 ? null : JSON.stringify(kept),
     [names.rollback]: submitted === undefined ? null : JSON.stringify(submitted),
-  }
+  })
+}
+
+/** Whether an `up` has ended before it had submitted all services. Their versions are then no release. */
+export async function readPartial(client: Client, stack: string): Promise<boolean> {
+  return (await readVariable(client, variablesOf(stack).partial)) !== null
+}
+
+export async function writePartial(
+  client: Client,
+  stack: string,
+  isPartial: boolean,
+): Promise<void> {
+  await writeVariables(client, { [variablesOf(stack).partial]: isPartial ? 'true' : null })
+}
+
+async function writeVariables(
+  client: Client,
+  changes: Record<string, string | null>,
+): Promise<void> {
   for (const [name, value] of Object.entries(changes))
     if (value === (await readVariable(client, name))) delete changes[name]
   if (Object.keys(changes).length > 0) await client.post('/v1/variables', changes)

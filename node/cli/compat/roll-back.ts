@@ -11,7 +11,7 @@ import { findStopped } from '../packages/installed.ts'
 import type { WaitOptions } from '../wait.ts'
 import { waitForJob } from '../wait-job.ts'
 import { jobsOfStack } from './prepare.ts'
-import { type Release, readReleases, writeReleases } from './releases.ts'
+import { type Release, readReleases, writePartial, writeReleases } from './releases.ts'
 
 export interface Rollback {
   /** One for each service. */
@@ -38,6 +38,7 @@ export async function rollBackFolder(
   if (!isComplete) throw new CommandFailure(`the rollback of ${folder} is incomplete`, lines)
   if (options.wait) await writeReleases(client, stack, older)
   else await writeReleases(client, stack, [release, ...older], submitted)
+  await writePartial(client, stack, false)
   print(`${lines.join('\n')}\n`)
 }
 

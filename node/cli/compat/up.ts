@@ -29,7 +29,14 @@ import { lastOutputOf, outcomesOf } from './failed-release.ts'
 import { makeHostPaths, remember } from './home.ts'
 import { jobsOfStack, type PreparedStack, prepareStack, type StackFlags } from './prepare.ts'
 import { type ProjectFlags, projectOf, tell, withProjectFlags } from './project.ts'
-import { type Release, readReleases, releaseOf, writeReleases } from './releases.ts'
+import {
+  type Release,
+  readPartial,
+  readReleases,
+  releaseOf,
+  writePartial,
+  writeReleases,
+} from './releases.ts'
 import { rollBackTo } from './roll-back.ts'
 import { giveVolumes } from './volumes.ts'
 
@@ -86,12 +93,16 @@ export async function up(client: Client, options: UpOptions, services: readonly 
   const { name } = stack.project
   const earlier = await readReleases(client, name)
   const before = await releaseOf(client, stack.present)
+  const wasPartial = await readPartial(client, name)
+  const changes = stack.orphans.length > 0 || plans.some(({ effect }) => effect !== 'none')
   // In an earlier release, a service would start without the volume that it gives away now.
   if (stack.gifts.length > 0) await writeReleases(client, name, [])
-  else if (beginsRelease(stack, plans, before, earlier))
+  else if (changes && !wasPartial && beginsRelease(stack, plans, before, earlier))
     await writeReleases(client, name, [before, ...earlier])
+  if (changes && stack.present.length > 0) await writePartial(client, name, true)
   try {
     const awaited = await apply(client, stack, plans, options)
+    await writePartial(client, name, false)
     if (!options.wait) return
     for (const plan of plans)
       if (!awaited.has(plan.job)) await waitForService(client, plan, stack, options)
@@ -102,7 +113,7 @@ export async function up(client: Client, options: UpOptions, services: readonly 
       throw error
     }
     const ending = options.atomic
-      ? undo(client, name, before, earlier)
+      ? undo(client, name, { before, earlier, wasPartial })
       : report(client, stack, plans)
     const lines = await ending.catch((it: Error) => [`the stack's state is unknown: ${it.message}`])
     throw new CommandFailure(error.message, [...error.details, ...lines], error.exitCode)
@@ -146,29 +157,36 @@ async function planStack(
 
 /** What a failed `up` has left behind is no release to return to. */
 function beginsRelease(
-  { present, orphans }: PreparedStack,
+  { present }: PreparedStack,
   plans: readonly Plan[],
   before: Release,
   [last]: readonly Release[],
 ): boolean {
-  const changes = orphans.length > 0 || plans.some(({ effect }) => effect !== 'none')
   const hasFailed = present.some(
     ({ id, deployment }) =>
       /^(failed|reverted)$/.test(`${deployment?.state}`) && plans.some(({ job }) => job === id),
   )
-  if (!changes || Object.keys(before).length === 0) return false
+  if (Object.keys(before).length === 0) return false
   return last === undefined || !(hasFailed || isDeepStrictEqual({ ...last }, before))
+}
+
+/** The state of a stack when `up` began. */
+interface Start {
+  readonly before: Release
+  readonly earlier: readonly Release[]
+  readonly wasPartial: boolean
 }
 
 async function undo(
   client: Client,
   name: string,
-  before: Release,
-  earlier: readonly Release[],
+  { before, earlier, wasPartial }: Start,
 ): Promise<readonly string[]> {
   tell(`release failed; rolling back ${name}`)
   const { lines, isComplete } = await rollBackTo(client, name, before, { wait: true })
-  if (isComplete) await writeReleases(client, name, earlier)
+  if (!isComplete) return lines
+  await writeReleases(client, name, earlier)
+  await writePartial(client, name, wasPartial)
   return lines
 }
 

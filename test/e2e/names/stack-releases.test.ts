@@ -41,8 +41,8 @@ async function page() {
   return `${response.status} ${(await response.text()).trim()}`
 }
 
-async function versions() {
-  const { items } = await agent().get('/v1/jobs?folder=shop')
+async function versions(folder = 'shop') {
+  const { items } = await agent().get(`/v1/jobs?folder=${folder}`)
   return items.map(({ id, spec }) => `${id} ${spec.tasks[0].env.VERSION}`)
 }
 
@@ -136,6 +136,22 @@ test('a lone unhealthy instance is reached by its name, and not from the ingress
   const script = `address=$(nslookup web | awk '/^Address/ { last = $2 } END { print last }')
 printf 'GET / HTTP/1.0\\r\\n\\r\\n' | nc "$address" 80\n`
   assert.match(await said(agent(), 'exec shop/worker -- sh', script), 'v1')
+})
+
+test('what a failed migration has left behind is no release', async () => {
+  const file = (version: string, command: string) => {
+    const own = { image: bed!.image, stop_grace_period: '1s', environment: { VERSION: version } }
+    const worker = { ...own, restart: 'always', command: 'sleep 600' }
+    const depends_on = { migrate: { condition: 'service_completed_successfully' } }
+    const services = { worker, migrate: { ...own, command }, web: { ...worker, depends_on } }
+    return JSON.stringify({ name: 'blog', services })
+  }
+  await said(agent(), 'up -f -', file('v1', 'true'))
+  const { err } = await starling(agent(), 'up -f -', file('v2', 'false'))
+  assert.match(err, /blog\/worker: updat.*blog\/web: not deployed/s)
+  await said(agent(), 'up -f -', file('v2', 'true'))
+  await said(agent(), 'rollback blog/ --wait')
+  assert.equal(await versions('blog'), ['blog/migrate v2', 'blog/web v1', 'blog/worker v1'])
 })
 
 test('the role deploy cannot rename a service with a volume, and stops nothing', async () => {
