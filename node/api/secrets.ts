@@ -8,7 +8,6 @@ import type { ClusterView, JobView, SecretView } from '../../protocol/contract/v
 import { newestVersionOf } from '../../protocol/placement/job/deployment.ts'
 import { secretsOf, wayOfSecret } from '../../protocol/placement/job/documents.ts'
 import { byTerms } from '../../protocol/placement/state/job-index.ts'
-import type { Grant } from '../../protocol/records/access-token.ts'
 import { passwordsOf } from '../../protocol/records/job/autoscale.ts'
 import { isWithin } from '../../protocol/records/job/job-id.ts'
 import { bundlesOf } from '../../protocol/records/job/mount.ts'
@@ -26,7 +25,7 @@ import { problemAnswers, RequestProblem } from '../http/problem.ts'
 import { objectShape, type Route, route, type Shape } from '../http/route.ts'
 import { keyStandings } from '../tasks/secrets/sealer.ts'
 import { callerOf } from './auth/caller.ts'
-import { requireDeployable } from './auth/job-reach.ts'
+import { requireReplaceable } from './auth/job-reach.ts'
 import { viewFor } from './auth/visible.ts'
 import type { Backend } from './backend.ts'
 import { quorumRead, quorumWrite, readByQuorum, writeOptions } from './consistency.ts'
@@ -106,12 +105,6 @@ function usersIn(view: ClusterView): (secret: string) => string[] {
   return (secret) => view.index(bySecret).idsWith(secret).filter(isVisible)
 }
 
-/** A secret keeps no history, so the role `deploy` must not replace the password of a database. */
-function requireReplaceable(grant: Grant, view: ClusterView, secret: string): void {
-  if (grant.role !== 'deploy') return
-  for (const job of usersIn(view)(secret)) requireDeployable(grant, view, job)
-}
-
 const setShape = objectShape('SetSecret', {
   ...writtenFields,
   /** The jobs to whose instances the new value comes by a roll-out. */
@@ -157,7 +150,8 @@ export function secretRoutes(backend: Backend): Route[] {
         const held = view.secret(name)
         const valueId = backend.sealer.nameOf(name, value, held)
         const isNews = held === undefined || valueIdOf(held) !== valueId
-        if (held !== undefined && isNews) requireReplaceable(callerOf(request), view, name)
+        if (held !== undefined && isNews)
+          requireReplaceable(callerOf(request), view, 'secret', name)
         // Tasks that wait for a new secret have no old value. Those that run have the value of a deleted one.
         const started = held === undefined ? runningUsers(view, name) : undefined
         const answer = await backend.request({

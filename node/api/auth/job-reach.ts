@@ -6,7 +6,9 @@
 import type { Issue } from '../../../protocol/base/schema.ts'
 import { usualNodePorts } from '../../../protocol/commands/node-ports.ts'
 import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
+import { newestVersionOf } from '../../../protocol/placement/job/deployment.ts'
 import { secretsOf, variablesOf } from '../../../protocol/placement/job/documents.ts'
+import { byTerms } from '../../../protocol/placement/state/job-index.ts'
 import type { Grant } from '../../../protocol/records/access-token.ts'
 import { passwordsOf, sourcesOf } from '../../../protocol/records/job/autoscale.ts'
 import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
@@ -78,13 +80,13 @@ export function nameOfEngineVolume(volume: string): string {
 }
 
 /** `name` is what has to be in a folder of the token, and `what` is how a refusal calls it. */
-function namedBy(spec: JobSpec): { path: string; what: string; name: string }[] {
+function namedBy(spec: JobSpec): { path: string; kind: string; what: string; name: string }[] {
   const containers = spec.tasks.flatMap(({ docker }) => docker ?? [])
   const bundles = containers.flatMap(bundlesOf)
   const bundled = (kind: string) => bundles.flatMap((each) => (each.kind === kind ? each.name : []))
   const logins = containers.flatMap(({ logins = [] }) => logins)
   const all = (path: string, kind: string, names: readonly string[]) =>
-    [...new Set(names)].map((name) => ({ path, what: `the ${kind} ${name}`, name }))
+    [...new Set(names)].map((name) => ({ path, kind, what: `the ${kind} ${name}`, name }))
   const volumes = containers
     .flatMap(({ mounts }) => mounts.map(({ source }) => source))
     .filter((source) => !source.includes('/'))
@@ -123,6 +125,22 @@ export function requireDeployable(grant: Grant, view: ClusterView, name: string)
     throw forbidden(`an earlier job ${id} has left volumes, so this needs the role submit`)
   if (spec !== undefined && deniedHostFields(grant, spec).length > 0)
     throw forbidden(`${id} has access to its host, so the role deploy may not change it`)
+}
+
+const byNamed = byTerms((job) => [
+  ...new Set(namedBy(newestVersionOf(job).spec).map(({ kind, name }) => `${kind} ${name}`)),
+])
+
+/** A new value changes the jobs that use it. It can be the password of a database, or the script of a process. */
+export function requireReplaceable(
+  grant: Grant,
+  view: ClusterView,
+  kind: 'secret' | 'variable',
+  name: string,
+): void {
+  if (grant.role !== 'deploy') return
+  for (const job of view.index(byNamed).idsWith(`${kind} ${name}`))
+    if (view.specs(job) !== undefined) requireDeployable(grant, view, job)
 }
 
 /** Throws a problem that names each field which the grant does not allow. */

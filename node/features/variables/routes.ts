@@ -8,6 +8,8 @@ import { byTerms } from '../../../protocol/placement/state/job-index.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import { variableChangesSchema } from '../../../protocol/records/variable.ts'
+import { callerOf, type Received } from '../../api/auth/caller.ts'
+import { requireReplaceable } from '../../api/auth/job-reach.ts'
 import { viewFor } from '../../api/auth/visible.ts'
 import type { Backend } from '../../api/backend.ts'
 import { consistencyOf, quorumRead, quorumWrite, readByQuorum } from '../../api/consistency.ts'
@@ -102,6 +104,15 @@ function readingRoutes(backend: Backend): Route[] {
   ]
 }
 
+/** `changes` may be malformed. The command reports that. */
+function requireChangeable(backend: Backend, request: Received, changes: unknown): void {
+  if (typeof changes !== 'object' || changes === null) return
+  const view = viewFor(backend, request)
+  for (const [name, value] of Object.entries(changes))
+    if (value !== (view.variable(name)?.value ?? null))
+      requireReplaceable(callerOf(request), view, 'variable', name)
+}
+
 function writingRoutes(backend: Backend): Route[] {
   return [
     route({
@@ -112,8 +123,9 @@ function writingRoutes(backend: Backend): Route[] {
       query: quorumWrite,
       body: changesShape,
       answers: { 200: written, ...refusedBody },
-      async handle({ query, body }) {
+      async handle({ query, body, request }) {
         if (body === undefined) throw new RequestProblem('malformed', 'the body is empty')
+        requireChangeable(backend, request, body)
         const command = { type: 'set-variables', changes: body, ...consistencyOf(query) } as const
         return toWritten(await backend.request(command))
       },
@@ -129,9 +141,11 @@ function writingRoutes(backend: Backend): Route[] {
       answers: { 200: written, 201: written, ...refusedBody, ...problemAnswers(409) },
       async handle({ params, query, body, request, reply }) {
         if (body === undefined) throw new RequestProblem('malformed', 'the body is empty')
+        const changes = { [params.name!]: checkBody('variable', valueSchema, body).value }
+        requireChangeable(backend, request, changes)
         const answer = await backend.request({
           type: 'set-variables',
-          changes: { [params.name!]: checkBody('variable', valueSchema, body).value },
+          changes,
           mode: putMode(request.headers, 'upsert'),
           ifMatch: ifMatchOf(request.headers),
           ...consistencyOf(query),
@@ -149,9 +163,11 @@ function writingRoutes(backend: Backend): Route[] {
       headers: ifMatch,
       answers: { 200: written, ...refused, ...problemAnswers(409) },
       async handle({ params, query, request }) {
+        const changes = { [params.name!]: null }
+        requireChangeable(backend, request, changes)
         const answer = await backend.request({
           type: 'set-variables',
-          changes: { [params.name!]: null },
+          changes,
           ifMatch: ifMatchOf(request.headers),
           ...consistencyOf(query),
         })

@@ -20,12 +20,13 @@ test('it deploys built images, and cannot reach the data of a process', async ()
   const user = {
     name: 'main',
     process: { command: ['true'] },
-    env: { KEY: { secret: 'shop/key' } },
+    env: { KEY: { secret: 'shop/key' }, MODE: '{starling.var.shop/mode}' },
   }
   await teams.ask(teams.owner, 'PUT /v1/secrets/shop%2Fkey', { body: { value: 'x' } })
   await teams.ask(teams.owner, 'POST /v1/jobs', {
     body: { id: 'shop/user', count: 0, tasks: [user] },
   })
+  await teams.ask(teams.owner, 'PUT /v1/variables/shop%2Fmode', { body: { value: 'x' } })
   for (const [line, body, status] of [
     ['POST /v1/jobs', { id: 'shop/built', tasks: [built] }, 201],
     ['POST /v1/jobs/shop%2Fbuilt/scale', { count: 2 }, 200],
@@ -36,6 +37,10 @@ test('it deploys built images, and cannot reach the data of a process', async ()
     ['POST /v1/jobs?upsert=true', { id: db, tasks: [built] }, 403],
     ['POST /v1/jobs', { id: 'shop/sharing', tasks: [built], volumes }, 403],
     ['PUT /v1/secrets/shop%2Fkey', { value: 'y' }, 403],
+    ['PUT /v1/variables/shop%2Fmode', { value: 'y' }, 403],
+    ['DELETE /v1/variables/shop%2Fmode', undefined, 403],
+    ['POST /v1/variables', { 'shop/free': 'y', 'shop/mode': 'y' }, 403],
+    ['POST /v1/variables', { 'shop/free': 'y', 'shop/mode': 'x' }, 200],
     [`DELETE ${path}`, undefined, 403],
     [`POST ${path}/scale`, { count: 0 }, 403],
     [`POST /v1/allocations/${allocations[0]}/stop`, undefined, 403],
