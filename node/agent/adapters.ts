@@ -18,6 +18,7 @@ import { createNetwork } from '../cluster/network/libp2p-network.ts'
 import type { DuplicateAgent, KnownNode, Network } from '../cluster/network/network.ts'
 import { receive } from '../cluster/receive.ts'
 import { journaledAddresses } from '../data/data-directory.ts'
+import { absentMembers } from '../features/deletions/versions.ts'
 import { findAgents } from '../features/join/find.ts'
 import { agentEngineHost, whyUnsupported } from '../tasks/runtime/docker/engine/host.ts'
 import type { RuntimeFactories } from '../tasks/runtime/factories.ts'
@@ -120,6 +121,7 @@ export function createSecrets(
   return new Secrets({
     keyring,
     view,
+    hasAbsentNodes: () => absentMembers(view()).length > 0,
     accounts: new AccountTokens({
       ...identity,
       isTrusted,

@@ -38,6 +38,8 @@ export interface SecretsInit {
     'self' | 'nodes' | 'secret' | 'secrets' | 'documents' | 'minority'
   >
   readonly request: (command: Command) => Promise<Reply>
+  /** Whether a node is down or was shut down, and is not forgotten. */
+  readonly hasAbsentNodes: () => boolean
 }
 
 export class Secrets {
@@ -109,6 +111,8 @@ export class Secrets {
     const alive = view()
       .nodes()
       .filter(({ state }) => state === 'alive')
+    // A node whose peers were shut down is no minority.
+    if (alive.length < 2 && this.#init.hasAbsentNodes()) return
     // A node that cannot fetch the new key could no longer start its tasks.
     if (alive.some(({ body }) => body?.keys?.includes(sealer.key) === false)) return
     const able = alive.flatMap(({ id, body }) => (body?.keys?.[0] === sealer.key ? id : []))

@@ -4,6 +4,7 @@ import type { Identity } from '../../../node/cluster/identity/identity.ts'
 import { formatKeyring, formerMax } from '../../../node/cluster/identity/keyring.ts'
 import { Roster, type RosterState } from '../../../node/cluster/identity/roster.ts'
 import type { HostPort } from '../../../node/cluster/network/wire/address.ts'
+import { absentMembers } from '../../../node/features/deletions/versions.ts'
 import { Trust, type TrustInit } from '../../../node/features/trust/trust.ts'
 import { Secrets } from '../../../node/tasks/secrets/secrets.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
@@ -12,6 +13,15 @@ import { copyEntries, type Subject } from '../world/subject.ts'
 import type { World } from '../world/world.ts'
 
 const secretsMax = 5
+
+export function secretsOf({ keyring, view, request }: Node): Secrets {
+  return new Secrets({
+    keyring,
+    view,
+    request,
+    hasAbsentNodes: () => absentMembers(view()).length > 0,
+  })
+}
 
 export class Keys implements Subject {
   readonly #world: World
@@ -64,11 +74,7 @@ export class Keys implements Subject {
     describe()
     keyring.follow(describe)
     this.#agents.set(node, { trust, roster })
-    node.controllers.run(
-      trust.controller,
-      trust.oldKeys,
-      new Secrets({ keyring, view, request }).controller,
-    )
+    node.controllers.run(trust.controller, trust.oldKeys, secretsOf(node).controller)
   }
 
   async act(node: Node): Promise<void> {

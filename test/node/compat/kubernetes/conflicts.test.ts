@@ -117,7 +117,7 @@ class Sides {
     const [view, request] = [() => backend.view(), backend.request.bind(backend)]
     const rotation = { number: 1, key: backend.sealer.key, graceUntil: 0, revoked: [] }
     cluster.apply({ type: 'rotate-key', rotation, isLocking: false, copies: null })
-    await new Secrets({ keyring, view, request }).renewSeals(true)
+    await new Secrets({ keyring, view, request, hasAbsentNodes: () => false }).renewSeals(true)
     cluster.settle()
   }
 

@@ -220,6 +220,7 @@ for (const hadKey of [false, true])
       keyring: { ...fresh, former: old.keys },
       view: () => cluster.view(),
       request: async (command) => cluster.request(command),
+      hasAbsentNodes: () => false,
     }).renewSeals(true)
     keyring.former = []
     keyring.keys = [...fresh.keys]

@@ -2,8 +2,8 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { newKeyring } from '../../../../node/cluster/identity/keyring.ts'
-import { Secrets } from '../../../../node/tasks/secrets/secrets.ts'
 import { submit } from '../../../../scripts/controller-fuzzer/subjects/jobs.ts'
+import { secretsOf } from '../../../../scripts/controller-fuzzer/subjects/keys.ts'
 import { Pools } from '../../../../scripts/controller-fuzzer/subjects/pools.ts'
 import { withWorld } from '../../world.ts'
 
@@ -33,9 +33,34 @@ test(
     world.network.partition(['n1', 'n2'], ['n3'])
     await world.advance(60_000)
     await replaceKey(world, lone)
-    world.spawn(new Secrets(lone).renewSeals(true))
+    world.spawn(secretsOf(lone).renewSeals(true))
     await world.advance(5000)
     assert.is(one.backend.sealer.open('db', lone.view().secret('db').sealed), 'pw')
+  }),
+)
+
+test(
+  'a node that rotates while the others are shut down does the same, until they are forgotten',
+  withWorld(3, async (world) => {
+    const [one, , lone] = world.nodes()
+    await setSecret(world, one)
+    for (const id of ['n1', 'n2'])
+      world.agents.tell(id, { type: 'leave-requested', keepTasks: false })
+    await world.advance(60_000)
+    assert.is(lone.view().minority(), undefined)
+    const keyAfterRenewal = async () => {
+      world.spawn(secretsOf(lone).renewSeals(true))
+      await world.advance(5000)
+      return lone.view().secret('db').sealed.key
+    }
+    const shared = await keyAfterRenewal()
+    await replaceKey(world, lone)
+    lone.describe({ keys: [lone.backend.sealer.key] })
+    assert.is(await keyAfterRenewal(), shared)
+    for (const member of ['n1', 'n2'])
+      world.spawn(lone.request({ type: 'forget-node', member, copies: null }))
+    await world.advance(5000)
+    assert.is(await keyAfterRenewal(), lone.backend.sealer.key)
   }),
 )
 
