@@ -163,4 +163,24 @@ history('secrets are redacted if they are encoded, overlap, span lines or would 
   assert.not.match(shown(`${'x'.repeat(16_380)}p@ss`, '"word').join(), /p@ss|word/)
 })
 
+history('a secret is redacted in each dialect of an encoding, and inside a longer value', () => {
+  const secret = 'Tr0ub4dor &3/horse!é???>>>'
+  const shown = (text: string, stored = secret): string =>
+    redactLines([{ stream: 'stdout', text }], [stored]).join()
+  const texts = [
+    new URLSearchParams({ p: secret }).toString().slice(2),
+    encodeURI(secret),
+    'Tr0ub4dor%20%263/horse%21%c3%a9%3f%3f%3f%3e%3e%3e',
+    'Tr0ub4dor \\u00263\\/horse!\\u00E9???\\u003e\\u003e\\u003e',
+  ]
+  for (const stored of [secret, `${secret}\n`])
+    for (const text of texts) assert.is(shown(`a%20 ${text} \\n`, stored), 'a%20 [redacted] \\n')
+  assert.is(shown('a%41\\u0026b', 'a%41&b'), '[redacted]')
+  for (const user of ['a:', 'ab:', 'abc:'])
+    for (const encoding of ['base64', 'base64url'] as const) {
+      const text = Buffer.from(`${user}${secret}\n`).toString(encoding)
+      assert.match(shown(text), /^.{0,6}\[redacted\].{0,5}$/)
+    }
+})
+
 history.run()
