@@ -43,6 +43,20 @@ test('a receiver has to accept a test message, and its URL is never shown', asyn
   assert.not.match(await said(agent(), 'alerts --json'), 'hidden')
 })
 
+test('concurrent changes of the receivers all take effect', async () => {
+  const names = ['a', 'b', 'c', 'd']
+  const change = (method: string, body?: object) =>
+    Promise.all(names.map((name) => agent().request(method, `/v1/alerts/receivers/${name}`, body)))
+  const count = async () => (await agent().get('/v1/alerts')).receivers.length
+  const before = await count()
+  for (let round = 0; round < 5; round++) {
+    await change('PUT', { type: 'slack', url: urlOf('more') })
+    assert.is(await count(), before + names.length)
+    await change('DELETE')
+    assert.is(await count(), before)
+  }
+})
+
 test('a rollback reaches each receiver, and status and doctor name it', async () => {
   const good = sleeper('web', 1, {}, { update: { minHealthyTime: '0s', readyDeadline: '1s' } })
   await said(agent(), 'run - --wait', JSON.stringify(good))

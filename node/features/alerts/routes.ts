@@ -1,4 +1,5 @@
 /** These routes list the current problems, and set the receivers of alerts. */
+import PQueue from 'p-queue'
 import { limits } from '../../../protocol/base/limits.ts'
 import { type Infer, list, object } from '../../../protocol/base/schema.ts'
 import { anyText, toWritten, writtenShape } from '../../api/shapes.ts'
@@ -42,6 +43,13 @@ export function alertRoutes(
       'this node cannot decrypt the receivers: ask another one',
     )
   }
+  // Two requests that have read the same list would overwrite each other.
+  const changes = new PQueue({ concurrency: 1 })
+  const change = (edit: (all: Receiver[]) => Receiver[]) =>
+    changes.add(async () => {
+      const edited = edit(await readAll())
+      return toWritten(await receivers.write(edited.length === 0 ? undefined : edited))
+    })
   return [
     route({
       method: 'GET',
@@ -72,13 +80,15 @@ export function alertRoutes(
             'invalid',
             `the test message failed, so nothing was changed: ${failure}`,
           )
-        const others = (await readAll()).filter((each) => each.name !== name)
-        if (others.length >= receiversMax)
-          throw new RequestProblem(
-            'invalid',
-            `there are ${receiversMax} receivers: remove one first`,
-          )
-        return toWritten(await receivers.write([...others, receiver]))
+        return await change((all) => {
+          const others = all.filter((each) => each.name !== name)
+          if (others.length >= receiversMax)
+            throw new RequestProblem(
+              'invalid',
+              `there are ${receiversMax} receivers: remove one first`,
+            )
+          return [...others, receiver]
+        })
       },
     }),
     route({
@@ -87,13 +97,13 @@ export function alertRoutes(
       need: allRights,
       summary: 'Remove a receiver of alerts',
       answers: { ...written, ...problemAnswers(404) },
-      async handle({ params }) {
-        const all = await readAll()
-        const others = all.filter(({ name }) => name !== params.name)
-        if (others.length === all.length)
-          throw new RequestProblem('not-found', `no receiver ${params.name}`)
-        return toWritten(await receivers.write(others.length === 0 ? undefined : others))
-      },
+      handle: ({ params }) =>
+        change((all) => {
+          const others = all.filter(({ name }) => name !== params.name)
+          if (others.length === all.length)
+            throw new RequestProblem('not-found', `no receiver ${params.name}`)
+          return others
+        }),
     }),
   ]
 }
