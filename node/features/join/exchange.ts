@@ -37,7 +37,8 @@ export const requestSchema = having({
   member,
   /** The member signs `bindingOf`, because otherwise anybody could claim its earlier use. */
   signature,
-  name: text({ max: 256, pattern: /^[!-~]+$/ }),
+  /** By default it is the host name, which can be any text. */
+  name: text({ max: 256, pattern: /^\P{C}*$/u }),
   /** Other agents will reach the newcomer there. */
   host: text({ max: 256, pattern: /^[\w.:-]+$/ }),
   port: integer(1, 65_535),

@@ -98,6 +98,14 @@ exchange('gives the key once for each use, and again only to the same identity',
   assert.not.match(JSON.stringify([...core.view().records()]), token.secret)
 })
 
+exchange('a machine joins under any host name without control characters', async () => {
+  const token = await newToken()
+  const identity = await identityOf(20)
+  assert.match(await join(token, { identity, name: 'a\x1b[2J' }), /cannot read the request/)
+  for (const name of ['büro pc', '电脑', ''])
+    assert.is(await join(await newToken(), { identity, name }), formatKeyring(keyring), name)
+})
+
 exchange('a join that cannot work says why, and costs no use', async () => {
   const token = await newToken()
   const taken = core.view().node(core.view().self)!.body!.name
