@@ -4,7 +4,7 @@ import { list, optional, text } from '../../protocol/base/schema.ts'
 import type { Unwritten } from '../base/json/shapes.ts'
 import { having, readJson } from '../base/json/shapes.ts'
 import { CommandFailure } from './failure.ts'
-import { userFile, writeUserFile } from './user-files.ts'
+import { userFile, withUserFileLock, writeUserFile } from './user-files.ts'
 
 export const addressesMax = 32
 const contextsMax = 256
@@ -48,14 +48,21 @@ export function readContexts(): Contexts {
   return read
 }
 
-export function writeContexts(contexts: Contexts): void {
+/** Commands that run at the same time take turns, so none loses the change of another. */
+export async function updateContexts(change: (all: Contexts) => Contexts): Promise<void> {
   const file = userFile('config', fileName)
   if (file === undefined) throw new CommandFailure('set HOME or XDG_CONFIG_HOME to store contexts')
-  if (readJson(JSON.stringify(contexts), contextsSchema) === undefined)
-    throw new CommandFailure(`a value is too long, or there are more than ${contextsMax} contexts`)
   try {
-    writeUserFile(file, contexts)
+    await withUserFileLock(file, () => {
+      const contexts = change(readContexts())
+      if (readJson(JSON.stringify(contexts), contextsSchema) === undefined)
+        throw new CommandFailure(
+          `a value is too long, or there are more than ${contextsMax} contexts`,
+        )
+      writeUserFile(file, contexts)
+    })
   } catch (error) {
+    if (error instanceof CommandFailure) throw error
     throw new CommandFailure(`cannot write ${file}: ${(error as Error).message}`)
   }
 }

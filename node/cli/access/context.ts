@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { Argument, type Command, InvalidArgumentError } from 'commander'
 import type { ApiAccess } from '../../api/cluster/access.ts'
 import { AgentCache } from '../../client/agent-cache.ts'
-import { findContext, readContexts, writeContexts } from '../../client/contexts.ts'
+import { type Contexts, findContext, readContexts, updateContexts } from '../../client/contexts.ts'
 import { CommandFailure } from '../../client/failure.ts'
 import { clientFor, readAddresses } from '../../client/target.ts'
 import { type CommonOptions, print, printJson } from '../command.ts'
@@ -77,10 +77,12 @@ async function set(name: string, options: Options): Promise<void> {
   const ca = isPinned ? authority : undefined
   new AgentCache(addresses, token, ca).write(undefined)
   await clientFor({ api, token, ca, cache: true }).get('/v1/whoami')
-  const all = readContexts()
-  const others = all.contexts.filter((each) => each.name !== name)
-  writeContexts({ ...all, contexts: [...others, { ...old, name, api, token, ca }] })
-  const hint = all.current === name ? '' : `; \`starling context use ${name}\` selects it`
+  await updateContexts((all) => {
+    const others = all.contexts.filter((each) => each.name !== name)
+    return { ...all, contexts: [...others, { ...old, name, api, token, ca }] }
+  })
+  const hint =
+    readContexts().current === name ? '' : `; \`starling context use ${name}\` selects it`
   print(`stored the context ${name}${hint}\n`)
 }
 
@@ -107,20 +109,24 @@ function readCa(file: string): string {
   }
 }
 
-function use(name: string | undefined): void {
-  const all = readContexts()
-  if (name !== undefined) findContext(all, name)
-  if (name !== all.current) writeContexts({ ...all, current: name })
+async function use(name: string | undefined): Promise<void> {
+  const select = (all: Contexts): Contexts => ({
+    ...all,
+    current: name === undefined ? undefined : findContext(all, name).name,
+  })
+  const before = readContexts()
+  if (select(before).current !== before.current) await updateContexts(select)
   print(name === undefined ? 'no context is selected\n' : `selected the context ${name}\n`)
   for (const variable of ['STARLING_API', 'STARLING_CONTEXT', 'STARLING_TOKEN'])
     if (process.env[variable])
       process.stderr.write(`warning: ${variable} is set, and takes precedence\n`)
 }
 
-function remove(name: string): void {
-  const all = readContexts()
-  const found = findContext(all, name)
-  const current = all.current === name ? undefined : all.current
-  writeContexts({ ...all, current, contexts: all.contexts.filter((each) => each !== found) })
+async function remove(name: string): Promise<void> {
+  await updateContexts((all) => {
+    const found = findContext(all, name)
+    const current = all.current === name ? undefined : all.current
+    return { ...all, current, contexts: all.contexts.filter((each) => each !== found) }
+  })
   print(`removed the context ${name}\n`)
 }

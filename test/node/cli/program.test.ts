@@ -1,3 +1,6 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { TestCluster } from '../api/cluster.ts'
@@ -59,6 +62,29 @@ program('a new context sends no access token to a remote agent without TLS', asy
   const { code, err } = await say(words)
   assert.is(code, 2)
   assert.match(err, /the token was not sent, because agent\.invalid:4600 .* --ca/)
+})
+
+program('commands that change contexts at the same time lose no change', async () => {
+  const home = mkdtempSync(join(tmpdir(), 'starling-contexts-'))
+  const directory = join(home, '.config/starling')
+  const change = (name: string): Promise<Ended> => say(`context rm ${name}`, '', { HOME: home })
+  try {
+    mkdirSync(directory, { recursive: true })
+    // A large file takes long to rewrite, so the commands overlap.
+    const ca = 'x'.repeat(16_000)
+    const contexts = Array.from({ length: 256 }, (_, i) => ({ name: `c${i}`, api: [api.url], ca }))
+    writeFileSync(join(directory, 'contexts.json'), JSON.stringify({ contexts }))
+    for (const { code, err } of await Promise.all(['c0', 'c1', 'c2', 'c3', 'c4'].map(change)))
+      assert.is(code, 0, err)
+    assert.is(JSON.parse((await say('context --json', '', { HOME: home })).out).length, 251)
+    const lockOfKilledCommand = join(directory, 'contexts.json.lock')
+    writeFileSync(lockOfKilledCommand, '')
+    utimesSync(lockOfKilledCommand, 0, 0)
+    assert.is((await change('c5')).code, 0)
+    assert.equal(readdirSync(directory), ['contexts.json'])
+  } finally {
+    rmSync(home, { recursive: true })
+  }
 })
 
 program('a wrong command line is 2, help is 0', async () => {
