@@ -58,7 +58,7 @@ function addHabit(program: Command, words: readonly string[]): void {
 
 /** Runs the words after `starling`. Resolves with the exit code, and rejects only where there is a bug of ours. */
 export async function runCli(program: Command, words: readonly string[]): Promise<number> {
-  process.stdout.on('error', endQuietly)
+  process.stdout.on('error', onOutputError)
   try {
     await program.parseAsync(words, { from: 'user' })
     return 0
@@ -73,9 +73,8 @@ export async function runCli(program: Command, words: readonly string[]): Promis
 }
 
 /** The reader of a pipe may have seen enough, as in `starling logs web | head`. */
-function endQuietly(error: Error & { code?: string }): void {
-  if (error.code !== 'EPIPE') throw error
-  process.exit(0)
+function onOutputError({ code, message }: NodeJS.ErrnoException): void {
+  process.exit(code === 'EPIPE' ? 0 : complain(1, `cannot write the output: ${message}`))
 }
 
 function complain(code: number, message: string, details: readonly string[] = []): number {

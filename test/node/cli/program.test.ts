@@ -1,8 +1,10 @@
+import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { program as starling } from '../../../scripts/cluster/checkout.ts'
 import { TestCluster } from '../api/cluster.ts'
 import { type Running, serve, startApi } from '../api/fixture.ts'
 import { type Ended, runStarling } from './process.ts'
@@ -100,6 +102,15 @@ program('a wrong command line is 2, help is 0', async () => {
   assert.match((await say('--version')).out, /^[0-9]+\.[0-9]+\.[0-9]+$/m)
   assert.is((await say('--help')).code, 0)
   assert.match((await say('run --help')).out, /--wait/)
+})
+
+program('output that cannot be written is an error of one line', () => {
+  if (process.platform !== 'linux') return
+  const script = '"$0" context ls >/dev/full'
+  const env = { PATH: process.env.PATH }
+  const { status, stderr } = spawnSync('sh', ['-c', script, starling], { env, encoding: 'utf8' })
+  assert.is(status, 1)
+  assert.match(stderr, /^error: cannot write the output: ENOSPC.*\n$/)
 })
 
 program.run()
