@@ -6,6 +6,7 @@ import { bundlesOf, mountedTexts } from '../../../protocol/records/job/mount.ts'
 import { documentsIn } from '../../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { readOrEmpty } from '../../base/attempt.ts'
+import { formsOf, redact } from '../../base/redaction.ts'
 import { isRunning, type ProcessIdentity } from './process-identity.ts'
 
 interface Recorded {
@@ -50,11 +51,8 @@ export function hideSecrets(
   const values = secretVariables.map((variable) =>
     Object.hasOwn(env, variable) ? env[variable]! : '',
   )
-  return values
-    .flatMap((value) => [value, ...value.split(/\r?\n/)])
-    .filter((value) => value.length >= hiddenMin)
-    .sort((a, b) => b.length - a.length)
-    .reduce((hidden, value) => hidden.replaceAll(value, '***'), text)
+  const isLong = ({ length }: string): boolean => length >= hiddenMin
+  return redact(text, values.filter(isLong).flatMap(formsOf).filter(isLong), '***')
 }
 
 /** Returns the record without the values of secrets, for the file. */

@@ -8,6 +8,7 @@ import { gapsIn, mergeParts } from '../../../node/features/history/merge.ts'
 import { redactLines } from '../../../node/features/history/redact.ts'
 import type { Entry, Part } from '../../../node/features/history/shapes.ts'
 import { HistoryStore } from '../../../node/features/history/store.ts'
+import { hideSecrets } from '../../../node/tasks/runtime/secret-variables.ts'
 
 const history = suite('history')
 const begin = Date.UTC(2026, 0, 1)
@@ -181,6 +182,12 @@ history('a secret is redacted in each dialect of an encoding, and inside a longe
       const text = Buffer.from(`${user}${secret}\n`).toString(encoding)
       assert.match(shown(text), /^.{0,6}\[redacted\].{0,5}$/)
     }
+})
+
+history('the output of a check is searched in the same way', () => {
+  const task = { env: { KEY: 'p@ss word', SHORT: 'dbs' }, secretVariables: ['KEY', 'SHORT'] }
+  const text = `postgres://u:p%40ss%20word@dbs ${btoa('p@ss word')}`
+  assert.is(hideSecrets(text, task), 'postgres://u:***@dbs ***')
 })
 
 history.run()
