@@ -4,6 +4,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Config } from '../../protocol/base/config.ts'
 import { Random } from '../../protocol/base/random.ts'
+import { dispatchIssues } from '../../protocol/placement/job/dispatch.ts'
 import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 import { waitOutQuarantines } from './worlds/quarantine.ts'
 
@@ -228,6 +229,13 @@ batches('what a job does not take is refused', () => {
   ]
   for (const [given, expected] of table) assert.match(batch.dispatch('a', '1', given), expected)
   assert.match(batch.dispatch('a', '1'), /was already dispatched with different inputs/)
+})
+
+batches('a required parameter may have the name of a property of all objects', () => {
+  const spec = { id: 'count', tasks: [], parameters: { required: ['constructor'] } }
+  assert.equal(dispatchIssues(spec, {}), [
+    { path: 'parameters.constructor', message: 'is required' },
+  ])
 })
 
 /** A client that got no answer asks another agent. Some of them die, or are in the other half of the cluster. */

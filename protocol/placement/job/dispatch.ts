@@ -47,7 +47,7 @@ export function dispatchIssues(spec: JobSpec, given: Given): Issue[] {
   const issues: Issue[] = []
   const complain = (path: string, message: string): void => void issues.push({ path, message })
   for (const name of required)
-    if (parameters[name] === undefined) complain(`parameters.${name}`, 'is required')
+    if (!Object.hasOwn(parameters, name)) complain(`parameters.${name}`, 'is required')
   for (const [name, value] of Object.entries(parameters)) {
     const path = `parameters.${name}`
     if (!known.includes(name))
