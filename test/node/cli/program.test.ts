@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { program as starling } from '../../../scripts/cluster/checkout.ts'
+import { skipIf } from '../../skip.ts'
 import { TestCluster } from '../api/cluster.ts'
 import { type Running, serve, startApi } from '../api/fixture.ts'
 import { type Ended, runStarling } from './process.ts'
@@ -104,8 +105,9 @@ program('a wrong command line is 2, help is 0', async () => {
   assert.match((await say('run --help')).out, /--wait/)
 })
 
-program('output that cannot be written is an error of one line', () => {
-  if (process.platform !== 'linux') return
+const onLinux = skipIf(process.platform !== 'linux' && '/dev/full needs Linux', program)
+
+onLinux('output that cannot be written is an error of one line', () => {
   const script = '"$0" context ls >/dev/full'
   const env = { PATH: process.env.PATH }
   const { status, stderr } = spawnSync('sh', ['-c', script, starling], { env, encoding: 'utf8' })
