@@ -30,26 +30,28 @@ const changeSchema = object(receiverFields)
 const path = '/v1/alerts/receivers/:name'
 const written = { 200: { shape: writtenShape }, ...problemAnswers(409, 503, 507) }
 
+async function readAll(receivers: Receivers): Promise<Receiver[]> {
+  const all = await receivers.readLatest()
+  if (all !== undefined || !receivers.exists()) return all ?? []
+  throw new RequestProblem('overloaded', 'this node cannot decrypt the receivers: ask another one')
+}
+
+/** Applies one change at a time. Two requests that read the same list would overwrite each other. */
+function changerOf(receivers: Receivers) {
+  const changes = new PQueue({ concurrency: 1 })
+  return (edit: (all: Receiver[]) => Receiver[]) =>
+    changes.add(async () => {
+      const edited = edit(await readAll(receivers))
+      return toWritten(await receivers.write(edited.length === 0 ? undefined : edited))
+    })
+}
+
 export function alertRoutes(
   receivers: Receivers,
   listProblems: () => Promise<Finding[]>,
   send: Send,
 ): Route[] {
-  const readAll = async (): Promise<Receiver[]> => {
-    const all = await receivers.readLatest()
-    if (all !== undefined || !receivers.exists()) return all ?? []
-    throw new RequestProblem(
-      'overloaded',
-      'this node cannot decrypt the receivers: ask another one',
-    )
-  }
-  // Two requests that have read the same list would overwrite each other.
-  const changes = new PQueue({ concurrency: 1 })
-  const change = (edit: (all: Receiver[]) => Receiver[]) =>
-    changes.add(async () => {
-      const edited = edit(await readAll())
-      return toWritten(await receivers.write(edited.length === 0 ? undefined : edited))
-    })
+  const change = changerOf(receivers)
   return [
     route({
       method: 'GET',
