@@ -37,6 +37,7 @@ const takeoverMs = 45_000
 const senders = 3
 const repeatMs = 60_000
 const changesPerMessage = 8
+/** The limit is for each cause, so that old failed releases cannot hide an outage. */
 const openMax = 128
 const sayLength = 300
 
@@ -127,8 +128,10 @@ export class Notifier {
     const { problems } = this.#init
     const { name } = receiver
     const open = new Map(this.#openAt(name).map((alert) => [keyOf(alert.finding), alert]))
+    const byCause = Map.groupBy(open.values(), ({ finding }) => finding.cause)
+    const hasRoom = ({ cause }: Finding): boolean => (byCause.get(cause)?.length ?? 0) < openMax
     const started = [...current]
-      .filter(([key]) => (open.has(key) ? !open.get(key)!.isSent : open.size < openMax))
+      .filter(([key, finding]) => (open.has(key) ? !open.get(key)!.isSent : hasRoom(finding)))
       .filter(([, finding]) => !problems.isPlanned(finding))
       // A rollback is a fact, and the next release may follow within seconds.
       .filter(([key, { cause }]) =>

@@ -8,7 +8,7 @@ import { awaitedBy } from '../../../protocol/records/job/dependencies.ts'
 import { durationMs } from '../../../protocol/records/job/duration.ts'
 import { jobAsList } from '../../api/whole-cluster.ts'
 import { flatMapInSlices } from '../../base/slices.ts'
-import { diagnose } from '../doctor/diagnose.ts'
+import { allFindings } from '../doctor/diagnose.ts'
 import { type Facts, type Finding, patientOf } from '../doctor/rules/facts.ts'
 import { failedVersions } from '../doctor/rules/jobs.ts'
 
@@ -56,7 +56,7 @@ export class Problems {
     const more = await this.#sources.moreFacts()
     const jobs = await this.#unwellJobs()
     const view = this.#sources.view()
-    const findings = diagnose({
+    const findings = allFindings({
       ...more,
       jobs,
       nodes: view.nodes().map(patientOf),

@@ -18,8 +18,10 @@ import {
   receiversMax,
 } from './receivers.ts'
 
+const problemsMax = 16 * limits.members
+
 const alertsSchema = object({
-  problems: list(findingSchema, 16 * limits.members),
+  problems: list(findingSchema, problemsMax),
   /** The rest of a URL may be a password. */
   receivers: list(object({ name: anyText, type: anyText, host: anyText }), receiversMax),
 })
@@ -60,7 +62,7 @@ export function alertRoutes(
       summary: 'List the current problems, and the receivers of alerts',
       answers: { 200: { shape: { name: 'Alerts', schema: alertsSchema } } },
       handle: async (): Promise<Alerts> => ({
-        problems: await listProblems(),
+        problems: (await listProblems()).slice(0, problemsMax),
         receivers: (receivers.read() ?? []).map(({ name, type, url }) => {
           return { name, type, host: new URL(url).host }
         }),

@@ -2,7 +2,7 @@
 
 import { clusterRules } from './rules/cluster.ts'
 import { expiryRules } from './rules/expiry.ts'
-import type { Facts, Finding } from './rules/facts.ts'
+import { type Facts, type Finding, findingsMax } from './rules/facts.ts'
 import { blockedPaths, withFirewall } from './rules/firewalls.ts'
 import { jobRules } from './rules/jobs.ts'
 import { machineRules } from './rules/machine.ts'
@@ -25,8 +25,18 @@ const rules = [
   ...shardRules,
 ]
 
-/** Nodes that have left on purpose, or were revoked, matter only if a job waits for them. */
+/** The findings of a report, which has a limit for the jobs and routes of each cause. */
 export function diagnose(facts: Facts): Finding[] {
+  const counts = new Map<string, number>()
+  return allFindings(facts).filter(({ cause, job, host }) => {
+    if (job === undefined && host === undefined) return true
+    counts.set(cause, (counts.get(cause) ?? 0) + 1)
+    return counts.get(cause)! <= findingsMax
+  })
+}
+
+/** Nodes that have left on purpose, or were revoked, matter only if a job waits for them. */
+export function allFindings(facts: Facts): Finding[] {
   const nodes = facts.nodes.filter(({ state, isRevoked }) => state !== 'left' && !isRevoked)
   const findings = [
     // A service that is down comes before all other warnings.

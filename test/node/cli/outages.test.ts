@@ -67,6 +67,14 @@ outages('the doctor names it before other warnings', () => {
   )
 })
 
+outages('the doctor names at most 32 jobs for a cause', () => {
+  const down = api.cluster.view().job('shop/db')
+  const jobs = Array.from({ length: 40 }, (_, i) => ({ ...down, id: `db${i}` }))
+  const causes = diagnose({ nodes: [], isLocked: false, jobs }).map(({ cause }) => cause)
+  assert.is(causes.filter((cause) => cause === 'job-down').length, 32)
+  assert.ok(causes.includes('unlocked'))
+})
+
 outages('usage lists the dead node as missing', async () => {
   const missing = async (query: string) => (await api.ask('GET', `/v1/usage${query}`)).json.missing
   assert.equal(await missing(''), [{ node: 'n3', reason: 'the node is down' }])

@@ -1,6 +1,6 @@
 /** These rules find what goes wrong as time passes. */
 import { compactDuration } from '../../../client/units.ts'
-import { type Facts, type Finding, findingsMax } from './facts.ts'
+import type { Facts, Finding } from './facts.ts'
 import { type Rule, warning } from './rule.ts'
 
 export const expiryRules: readonly Rule[] = [staleBackup, expiringCertificates]
@@ -16,7 +16,7 @@ function staleBackup({ backups, now = 0 }: Facts): Finding[] {
 }
 
 function expiringCertificates({ expiring = [], now = 0 }: Facts): Finding[] {
-  return expiring.slice(0, findingsMax).map(({ host, expiresAt }) => {
+  return expiring.map(({ host, expiresAt }) => {
     const when = expiresAt > now ? `expires in ${compactDuration(expiresAt - now)}` : 'has expired'
     const todo = 'Replace its secret. For ACME, `starling routes` shows why it was not renewed.'
     return { ...warning('certificate-expiring', `The certificate of ${host} ${when}.`, todo), host }

@@ -41,7 +41,7 @@ export const tasksToldMax = 32
 
 export const checkupConditionsMax = 64
 
-/** A rule about jobs names at most this many. */
+/** A report names at most this many jobs or routes for one cause. */
 export const findingsMax = 32
 
 const words = text({ max: 8192 })

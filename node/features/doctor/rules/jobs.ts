@@ -1,6 +1,6 @@
 /** These rules find versions of jobs that the cluster has stopped, or whose instances differ. */
 import { isStuck } from '../../../../protocol/records/job/handoff.ts'
-import { type Facts, type Finding, findingsMax } from './facts.ts'
+import type { Facts, Finding } from './facts.ts'
 import { problem, type Rule, warning } from './rule.ts'
 
 export const jobRules: readonly Rule[] = [
@@ -13,7 +13,7 @@ export const jobRules: readonly Rule[] = [
 
 function quarantines({ jobs = [] }: Facts): Finding[] {
   // A run that was dispatched has the quarantine of its job.
-  const findings = jobs.flatMap(({ id, version, spec, quarantine }) =>
+  return jobs.flatMap(({ id, version, spec, quarantine }) =>
     quarantine === undefined || spec.run !== undefined
       ? []
       : {
@@ -25,11 +25,10 @@ function quarantines({ jobs = [] }: Facts): Finding[] {
           ),
         },
   )
-  return findings.slice(0, findingsMax)
 }
 
 function stuckHandoffs({ jobs = [] }: Facts): Finding[] {
-  const findings = jobs.flatMap(({ id, handoff }) => {
+  return jobs.flatMap(({ id, handoff }) => {
     if (handoff === undefined || !isStuck(handoff)) return []
     const finding = warning(
       'handoff-stuck',
@@ -38,33 +37,30 @@ function stuckHandoffs({ jobs = [] }: Facts): Finding[] {
     )
     return { ...finding, job: id }
   })
-  return findings.slice(0, findingsMax)
 }
 
 function serviceAlerts({ jobs = [] }: Facts): Finding[] {
-  const findings = jobs.flatMap(({ id, alert }) => {
+  return jobs.flatMap(({ id, alert }) => {
     if (alert === undefined) return []
     const remedy = `\`starling status ${id}\` shows its instances.`
     return { ...warning('service-degraded', `The job ${id} reports: ${alert}.`, remedy), job: id }
   })
-  return findings.slice(0, findingsMax)
 }
 
 function mixedImages({ jobs = [] }: Facts): Finding[] {
-  const findings = jobs.flatMap(({ id, mixedImages }) =>
-    mixedImages === undefined
-      ? []
-      : warning(
-          'mixed-images',
-          `In the job ${id}, ${mixedImages}.`,
-          'Submit the job again while its registry answers, or send a local image with `starling push --image`.',
-        ),
-  )
-  return findings.slice(0, findingsMax)
+  return jobs.flatMap(({ id, mixedImages }) => {
+    if (mixedImages === undefined) return []
+    const finding = warning(
+      'mixed-images',
+      `In the job ${id}, ${mixedImages}.`,
+      'Submit the job again while its registry answers, or send a local image with `starling push --image`.',
+    )
+    return { ...finding, job: id }
+  })
 }
 
 export function failedVersions({ jobs = [] }: Pick<Facts, 'jobs'>): Finding[] {
-  const findings = jobs.flatMap(({ id, deployment }) => {
+  return jobs.flatMap(({ id, deployment }) => {
     if (deployment?.state !== 'reverted' && deployment?.state !== 'failed') return []
     const { version, state, reason = 'unknown reason' } = deployment
     const what = state === 'reverted' ? 'was rolled back' : 'failed'
@@ -75,5 +71,4 @@ export function failedVersions({ jobs = [] }: Pick<Facts, 'jobs'>): Finding[] {
     )
     return { ...finding, job: id }
   })
-  return findings.slice(0, findingsMax)
 }

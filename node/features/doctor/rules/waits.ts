@@ -6,7 +6,7 @@ import { isPresent } from '../../../../protocol/base/member-state.ts'
 import { isStrict } from '../../../../protocol/placement/job/strict.ts'
 import { compactDuration } from '../../../client/units.ts'
 import { restoreAdvice } from '../../backup/words.ts'
-import { type Facts, type Finding, findingsMax, nameOf } from './facts.ts'
+import { type Facts, type Finding, nameOf } from './facts.ts'
 import { namedAbsent, quorumAtRisk } from './quorum.ts'
 import { problem, type Rule, warning } from './rule.ts'
 
@@ -31,13 +31,12 @@ function heldInstances({ nodes, pending = [], now = 0 }: Facts): Finding[] {
   const names = new Map(nodes.map((node) => [node.id, nameOf(node)]))
   return pending
     .filter(({ body }) => body.isStrict && body.runningSince === null && body.reason !== null)
-    .slice(0, findingsMax)
     .map(({ member, body: { job, slot, reason, createdStamp } }) => {
       const node = names.get(member) ?? member
       const finding = now - millisOf(createdStamp) > leaseWaitMs ? problem : warning
       const say = `Instance ${slot} of the singleton job ${job} has not started on ${node}: ${reason}.`
       const todo = `Start the missing nodes. Run \`starling why ${job}\` for details.`
-      return { ...finding('singleton-waits', say, todo), node }
+      return { ...finding('singleton-waits', say, todo), node, job }
     })
 }
 
@@ -50,32 +49,32 @@ function lostQuorum(facts: Facts): Finding[] {
   const names = namedAbsent(absent, facts)
   return jobs
     .filter(({ spec, waiting, live, running }) => isStrict(spec) && (waiting > 0 || live > running))
-    .slice(0, findingsMax)
-    .map(({ id }) =>
-      problem(
+    .map(({ id }) => ({
+      job: id,
+      ...problem(
         'no-quorum',
         `The singleton job ${id} is waiting for ${names}: ` +
           `it needs ${needed} of ${voters.length} voters, and has ${here}.`,
         `Start ${names} again. If a node is permanently lost, run \`starling nodes forget NODE\`.`,
       ),
-    )
+    }))
 }
 
 function rolledBackVolumes({ volumes = [], now = 0 }: Facts): Finding[] {
   return volumes
     .filter(({ isRolledBack }) => isRolledBack)
-    .slice(0, findingsMax)
     .map(({ id, job, copiedAt }) => {
       const replace =
         copiedAt === null
           ? `\`starling volume restore ${id} FILE\` to continue from an archive`
           : `\`starling volume recover ${id}\` to continue from the snapshot from ` +
             `${compactDuration(Math.max(0, now - copiedAt))} ago, which may be older than the disk`
-      return problem(
+      const finding = problem(
         'volume-rolled-back',
         `The volume ${id} of the job ${job} has old data, because the disk of its node was rolled back.`,
         `Run ${replace}. Or run \`starling volume accept ${id}\` to keep the old data.`,
       )
+      return { ...finding, job }
     })
 }
 
@@ -86,7 +85,6 @@ function absentVolumes({ nodes, jobs = [], volumes = [], backups, now = 0 }: Fac
     .filter(({ isNodeHere, isOfNode }) => !isNodeHere && !isOfNode)
     .filter(({ state }) => state !== 'left-behind' && state !== 'deleted')
     .filter(({ job, slot }) => slot < (waiting.get(job) ?? 0))
-    .slice(0, findingsMax)
     .map(({ id, job, slot, member, copiedAt }) => {
       const node = names.get(member) ?? member
       const way =
@@ -97,6 +95,6 @@ function absentVolumes({ nodes, jobs = [], volumes = [], backups, now = 0 }: Fac
         ? `If it will not come back, ${way}.`
         : 'The volume has no snapshot, so its data is only there.'
       const say = `Instance ${slot} of the job ${job} is waiting for ${node}, which has its volume ${id}.`
-      return { ...problem('volume-absent', say, `Start ${node} again. ${otherwise}`), node }
+      return { ...problem('volume-absent', say, `Start ${node} again. ${otherwise}`), node, job }
     })
 }

@@ -157,4 +157,20 @@ test('a lone node with a full disk sends each message once', async () => {
   await expect('-disk-full n1')
 })
 
+test('many problems of one cause hide no other problem', async () => {
+  const { world, alerts, expect } = await cluster(1)
+  const hosts = Array.from({ length: 140 }, (_, i) => `shop${1000 + i}.test`)
+  const expire = (some) => {
+    alerts.facts = { expiring: some.map((host) => ({ host, expiresAt: world.now })) }
+  }
+  const firing = (some) => some.map((host) => `+certificate-expiring ${host}`)
+  expire(hosts.slice(100))
+  await expect(...firing(hosts.slice(100)))
+  // The open alerts stay open, although other hosts now come first.
+  expire(hosts)
+  await expect(...firing(hosts.slice(0, 88)))
+  world.node('n1').describe({ conditions: [{ code: 'disk-low', message: 'low' }] })
+  await expect('+disk-low n1')
+})
+
 test.run()
