@@ -100,8 +100,9 @@ export class EndedFiles {
     return found
   }
 
+  /** It is undefined if the file was deleted or is damaged. */
   async usage(allocation: string): Promise<EndedUsage | undefined> {
-    return (await headOf(this.#entries.get(keyOf(allocation))!.path, 2))[1]
+    return (await headOf(this.#entries.get(keyOf(allocation))!.path, 2).catch(() => []))[1]
   }
 
   log(allocation: string): AsyncIterable<Line[]> {

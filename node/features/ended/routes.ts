@@ -15,7 +15,13 @@ import { jsonLinesType, sendChunks, signalOf } from '../../http/stream.ts'
 import { time, timeQuery } from '../../http/time-parameter.ts'
 import type { EndedFiles } from './files.ts'
 import { jobUsageRoute } from './job-usage.ts'
-import { type EndedList, endedLimits, endedListSchema, endedUsageSchema } from './shapes.ts'
+import {
+  type EndedList,
+  type EndedUsage,
+  endedLimits,
+  endedListSchema,
+  endedUsageSchema,
+} from './shapes.ts'
 
 const need = { role: 'read', subject: 'name' } as const
 const node = name('The node that ran the instance. Default: this one.')
@@ -23,8 +29,10 @@ const node = name('The node that ran the instance. Default: this one.')
 export function endedRoutes(backend: Backend, files: EndedFiles, isOpen: () => boolean): Route[] {
   const memberOf = (named: string | undefined): string =>
     named === undefined ? backend.self : findNode(backend.view(), named).id
-  const requireKept = (job: string, allocation: string): string => {
-    if (files.has(job, allocation)) return allocation
+  const requireKept = async (job: string, allocation: string): Promise<EndedUsage> => {
+    const usage = files.has(job, allocation) ? await files.usage(allocation) : undefined
+    // The file may have expired while it was read.
+    if (usage !== undefined && files.has(job, allocation)) return usage
     throw new RequestProblem('not-found', `the node keeps no instance ${allocation} of ${job}`)
   }
   return [
@@ -40,7 +48,7 @@ export function endedRoutes(backend: Backend, files: EndedFiles, isOpen: () => b
       handle({ params, query, request, reply }) {
         const member = memberOf(query.node)
         if (member !== backend.self) return forward(backend, member, request, reply)
-        return files.usage(requireKept(params.id!, params.allocation!))
+        return requireKept(params.id!, params.allocation!)
       },
     }),
     route({
@@ -51,10 +59,11 @@ export function endedRoutes(backend: Backend, files: EndedFiles, isOpen: () => b
       query: { node, search: name('Only lines with this text, ignoring case.') },
       answers: { 200: { mediaType: jsonLinesType, lines: lineShape }, ...elsewhere },
       endless: true,
-      handle({ params, query, request, reply }) {
+      async handle({ params, query, request, reply }) {
         const member = memberOf(query.node)
         if (member !== backend.self) return forward(backend, member, request, reply)
-        const log = files.log(requireKept(params.id!, params.allocation!))
+        await requireKept(params.id!, params.allocation!)
+        const log = files.log(params.allocation!)
         admitReader(backend, reply)
         const headers = { 'content-type': `${jsonLinesType}; charset=utf-8` }
         return sendChunks(reply, matching(log, query.search?.toLowerCase() ?? ''), true, headers)

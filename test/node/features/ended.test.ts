@@ -58,6 +58,8 @@ test('copies go after seven days or with a limit of 0, and a damaged one hides n
   await files.prune(start + 2 + endedLimits.keptMs)
   truncateSync(join(directory, readdirSync(directory).sort()[1]!), 5)
   assert.equal(await ids(Infinity), ['web.4', 'web.2'])
+  assert.is(await files.usage('web.3'), undefined)
+  assert.equal(await files.usage('web.4'), { samples: [] })
   await (await opened(0)).prune(start)
   assert.equal(readdirSync(directory), [])
 })
