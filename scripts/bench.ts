@@ -24,7 +24,6 @@ import { sideBySide } from './benchmark/nomad/side-by-side.ts'
 import { benchPlacement } from './benchmark/placement.ts'
 import { benchIngress } from './benchmark/proxies/ingress.ts'
 import { benchServiceAddresses } from './benchmark/proxies/service-addresses.ts'
-import { benchQueue } from './benchmark/queue.ts'
 import { benchQuorum } from './benchmark/quorum/part.ts'
 import { benchReach } from './benchmark/reach.ts'
 import { benchReplacements } from './benchmark/replacements.ts'
@@ -33,7 +32,6 @@ import { benchShortJobs } from './benchmark/short-jobs.ts'
 import { benchSim, simTargets } from './benchmark/sim.ts'
 import { benchStart } from './benchmark/start.ts'
 import { benchSubmit } from './benchmark/submit.ts'
-import { benchSubmitAgainst } from './benchmark/submit-against.ts'
 import { benchTrace } from './benchmark/trace.ts'
 import { commandLine, wrongUsage } from './command-line.ts'
 
@@ -46,8 +44,8 @@ lookups of services:    dns
 calls of services:      services
 requests from outside:  ingress
 files of five machines: downloads
-the simulator's speed:  queue sim-10k sim-10k-churn sim-100k sim-1m
-side by side:           nomad quorum submit-against
+the simulator's speed:  sim-10k sim-10k-churn sim-100k sim-1m
+side by side:           nomad quorum
   --json FILE  where the figures go (bench.json)
   --quick      measure less, in minutes
   --trace DIR  the directory of Alibaba's GPU trace, for the part trace
@@ -74,7 +72,6 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   start: () => benchStart(quick ? 10 : 30),
   'short-jobs': () => benchShortJobs(quick ? 600 : 2000),
   'dependent-jobs': () => benchDependentJobs(quick ? 200 : 1000),
-  'submit-against': () => benchSubmitAgainst('5cfa0ea0', quick ? 200 : 500),
   growth: () => benchGrowth(quick ? 100 : 1000),
   logs: () => benchLogs(quick ? 15 : 60),
   idle: () => benchIdle(20, quick ? 20 : 60),
@@ -92,7 +89,6 @@ const parts: { [name: string]: () => Promise<Figure[]> | Figure[] } = {
   ingress: () => benchIngress(quick ? 3 : 9),
   downloads: () => benchDownloads(quick ? 1 : 5),
   dns: () => benchDns(quick ? 1 : 5),
-  queue: () => benchQueue(quick ? [10_000] : [10_000, 100_000, 1_000_000, 10_000_000]),
   placement: () => benchPlacement(quick ? 1000 : 10_000),
   trace: () => (values.trace === undefined ? [] : benchTrace(values.trace, quick ? 1 : 5)),
   'high-load': () => {

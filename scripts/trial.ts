@@ -24,7 +24,6 @@ production: the commands of docs/guides/production.md run on three machines with
   the page installs, pebble, psql, curl, busybox and scripts/testbed/install-rclone.sh.
 data: HDFS, ZooKeeper, Cassandra, Spark, YARN and Flink run together beside a web service. They work while one machine
   dies and another is replaced, and after an upgrade. It needs root, curl, FUSE and 14 GB of memory.
-image: an image that one machine has built runs on five, none of which reaches a registry.
 signatures: a node with --image-keys gets images that cosign has signed in both of its formats, and forged ones, from a
   real registry. It needs root, docker, docker-registry and micromamba, and keeps cosign in .starling/clients/.
 join: thirty machines, or as many as $MACHINES says, join by a loop over the line of starling join-command. Then
@@ -65,9 +64,9 @@ dcos: the command line of DC/OS, Prometheus, and libraries for Python and JavaSc
   .starling/clients/. The part with containers needs root and docker. With a checkout of marathon-lb in $MARATHON_LB it
   also tries that with haproxy. $ONLY selects parts by a pattern.
 mesos: frameworks in Python, JavaScript and Java run tasks on three machines, and the agent that holds their streams is
-  killed. Then a framework and the work of five other doors fill one cluster, within quotas. It needs what together
-  needs, and curl, micromamba, pip, mvn and Java 17. It keeps the clients in .starling/clients/. $ONLY selects among
-  failover and mixed by a pattern.
+  killed. Then a framework and the work of five other doors fill one cluster, within quotas. It needs root, docker,
+  kubectl, Chromium, a built console, curl, micromamba, pip, mvn and Java 17. It keeps the clients in .starling/clients/.
+  $ONLY selects among failover and mixed by a pattern.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 imports: a Compose stack and converted Nomad jobs use project files, consent, bound ports, networks, shared directories
   and templates on two machines with the mesh on. It needs root, docker, nft and curl. $ONLY selects compose, nomad
@@ -75,8 +74,6 @@ imports: a Compose stack and converted Nomad jobs use project files, consent, bo
   With FIREWALL=on the engines publish ports by iptables, and not only by their proxy.
 import-count: plans each Compose file and Nomad job below the directory $FILES at an agent with the mesh on, and counts
   those without an obstacle. $LIST may name a file with their paths, one on each line. It needs root, docker and nft.
-together: a deployment of Kubernetes, a Compose stack and native jobs fill one cluster. It also needs kubectl,
-  Chromium and a console that is built.
 pods: kubectl runs the guestbook, a shop, and pods with each kind of volume, probe and security context, in containers
   on three machines. It needs root, kubectl and Go, with which it builds the program of all images.
 kubectl: a real kubectl works with five agents and a Docker engine, and goes on when its agent is killed. It needs

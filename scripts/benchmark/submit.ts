@@ -73,7 +73,7 @@ function fsyncsPerSecond(): number {
   }
 }
 
-export async function submitAll(
+async function submitAll(
   url: string,
   prefix: string,
   jobs: number,

@@ -5,7 +5,6 @@ import { tryBackups } from '../trials/backups.ts'
 import { tryCatchingUp } from '../trials/catching-up.ts'
 import { tryCharts } from '../trials/charts.ts'
 import { tryClients } from '../trials/clients/trial.ts'
-import { tryTogether } from '../trials/compose/together.ts'
 import { tryCompose } from '../trials/compose/trial.ts'
 import { tryIsolatedHadoop } from '../trials/data/isolated-hadoop.ts'
 import { tryIsolatedStores } from '../trials/data/isolated-stores.ts'
@@ -16,7 +15,6 @@ import { tryDataUpgrade } from '../trials/data/upgrade.ts'
 import { tryDcos } from '../trials/dcos/trial.ts'
 import { tryDisasters } from '../trials/disasters/trial.ts'
 import { tryDoctor } from '../trials/doctor/trial.ts'
-import { tryImage } from '../trials/image.ts'
 import { countImports } from '../trials/imports/count.ts'
 import { tryImports } from '../trials/imports/trial.ts'
 import { tryIngress } from '../trials/ingress/trial.ts'
@@ -67,7 +65,6 @@ export const trials: { readonly [name: string]: Trial } = {
   backups: tryBackups,
   production: tryProduction,
   data: tryData,
-  image: tryImage,
   signatures: trySignatures,
   join: tryJoin,
   'catching-up': tryCatchingUp,
@@ -84,7 +81,6 @@ export const trials: { readonly [name: string]: Trial } = {
   dcos: tryDcos,
   mesos: tryMesos,
   compose: tryCompose,
-  together: tryTogether,
   imports: tryImports,
   'import-count': () => countImports(process.env.FILES, process.env.LIST),
   pods: tryPods,

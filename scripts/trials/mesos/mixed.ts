@@ -4,8 +4,8 @@ import type { Allocation } from '../../../node/api/allocations.ts'
 import { isWithin } from '../../../protocol/records/job/job-id.ts'
 import { until } from '../../cluster/cluster.ts'
 import { type StackBed, step } from '../compose/bed.ts'
-import { areShown, kubectl, sharesOf, startThree } from '../compose/together.ts'
 import type { Clients } from './clients.ts'
+import { areShown, kubectl, sharesOf, startThree } from './doors.ts'
 import { Board, Framework, type Planned } from './frameworks.ts'
 
 const patienceMs = 300_000

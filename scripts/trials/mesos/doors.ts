@@ -1,16 +1,13 @@
-/** One cluster runs a deployment of Kubernetes, a Compose stack and native jobs, and they share all of its room. */
+/** The Kubernetes Deployment, the Compose stack and the native job that share a cluster with a framework. */
 import assert from 'node:assert/strict'
 import type { Allocation } from '../../../node/api/allocations.ts'
 import type { Node } from '../../../node/api/nodes.ts'
-import { until } from '../../cluster/cluster.ts'
 import { openBrowser } from '../../testbed/browser.ts'
 import { image } from '../../testbed/docker-engine.ts'
-import { StackBed, step } from './bed.ts'
-import { fetching } from './shop.ts'
+import type { StackBed } from '../compose/bed.ts'
+import { fetching } from '../compose/shop.ts'
 
-const machines = { agents: 3, cpu: 2000, memory: 2048 }
 const patienceMs = 600_000
-const jobs = ['front', 'my-shop/api', 'worker']
 
 const files = {
   'front.yaml': `apiVersion: apps/v1
@@ -46,18 +43,6 @@ tasks: [{ name: main, process: { command: [sleep, "3600"] }, resources: { cpu: 1
 `,
 }
 
-export async function tryTogether(): Promise<boolean> {
-  const bed = await StackBed.start(machines, machines.agents)
-  try {
-    await step('each door starts its job, and they call each other', () => startThree(bed))
-    await step('each door scales its job, until the cluster is full', () => fill(bed))
-    await step('another agent and its console show all of them', () => areShown(bed, jobs))
-    return true
-  } finally {
-    await bed.stop()
-  }
-}
-
 export function kubectl(bed: StackBed, words: string): Promise<string> {
   return bed.output([
     'kubectl',
@@ -76,21 +61,6 @@ export async function startThree(bed: StackBed): Promise<void> {
   const page = 'hello from a container'
   assert.equal(await bed.inside('front', fetching('api.my-shop', 80, '')), page)
   assert.equal(await bed.inside('my-shop/api', fetching('front.default.svc', 80, '')), page)
-}
-
-/** Together they ask for 4 × 550 + 5 × 350 + 19 × 100 = 5,850 of 6,000 millicores, and 5,900 of 6,144 MiB. */
-async function fill(bed: StackBed): Promise<void> {
-  await kubectl(bed, 'scale deployment/front --replicas=4')
-  await bed.starling('up --yes', { env: { REPLICAS: '5' } })
-  await bed.starling('scale worker 19')
-  await until(
-    async () => (await sharesOf(bed))[0]! >= 95,
-    'what runs takes 95 % of the CPU',
-    patienceMs,
-    1000,
-  )
-  const [cpu, memory] = (await sharesOf(bed)).map((share) => share.toFixed(1))
-  process.stdout.write(`     what runs has ${cpu} % of the CPU and ${memory} % of the memory\n`)
 }
 
 /** Resolves with the percentages of the CPU and of the memory that running instances have. */
