@@ -104,8 +104,9 @@ export class ContainerCreator {
     const { bridge } = (await task.network) ?? {}
     const [lent, group] = [await task.lent, await this.#networks.open(task)]
     const attached = { lent, group, bridge, signed }
+    // A container that has never run may lack the files that its creation copies into it.
     const id =
-      had && this.#isUsable(had, task, attached)
+      had && had.State.Status !== 'created' && this.#isUsable(had, task, attached)
         ? had.Id
         : await this.#create(task, attached, signal)
     await requireUser(this.#docker, this.#policy, id)

@@ -49,6 +49,10 @@ const explanations: readonly (readonly [RegExp, string])[] = [
     /unknown log opt|logging (plugin|driver:)/,
     'the engine cannot log in this way: check docker.logs',
   ],
+  [
+    /rootfs is marked read-only/,
+    'the engine copies no files, artifacts or payload into a container with docker.readOnly: use docker.directories, or mount the artifact',
+  ],
   [/driver does not support reading/, 'the engine keeps no logs with this docker.logs.driver'],
 ]
 

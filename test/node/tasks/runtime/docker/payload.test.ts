@@ -67,6 +67,34 @@ testDocker(
 )
 
 testDocker(
+  'gets its files after a failed copy, even if its usage was read meanwhile',
+  withAgent(async ({ runtime, told }) => {
+    const directory = mkdtempSync(join(tmpdir(), 'starling-files-'))
+    const path = join(directory, 'library')
+    const files = Promise.resolve([{ path, place: '/library' }])
+    const start = { ...containerStart({ allocation: 'a', args: ['cat', '/library'] }), files }
+    assert.instance(await runtime.start(start).catch((error) => error), Error)
+    assert.is(await runtime.stats(main('a')), undefined)
+    writeFileSync(path, 'from the node\n')
+    await runtime.start(start)
+    assert.is((await exitOf(told, main('a'))).exitCode, 0)
+    assert.is(await readAll(runtime, main('a')), 'from the node\n')
+    rmSync(directory, { recursive: true })
+  }),
+)
+
+testDocker(
+  'explains that no file can be copied into a read-only root file system',
+  withAgent(async ({ runtime }) => {
+    const start = containerStart({ allocation: 'a', args: ['true'], docker: { readOnly: true } })
+    const texts = [{ path: '/etc/settings', text: 'one\n' }]
+    const failure = await runtime.start({ ...start, texts }).catch((error) => error)
+    // Podman copies the file.
+    if (!isPodman) assert.match(failure.message, 'use docker.directories')
+  }),
+)
+
+testDocker(
   'runs an image that came as a file, with files of its node, and leaves the names of the engine alone',
   withAgent(async ({ runtime, told }) => {
     const directory = mkdtempSync(join(tmpdir(), 'starling-image-'))
