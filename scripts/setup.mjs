@@ -20,11 +20,23 @@ function packagesOf(lockFile) {
   return existsSync(lockFile) ? JSON.parse(readFileSync(lockFile, 'utf8')).packages : {}
 }
 
-/** Whoever ran `npm install` or `npm ci` has all that the lock file names, but for what other platforms need. */
+function ownLibc() {
+  return process.report.getReport().header.glibcVersionRuntime ? 'glibc' : 'musl'
+}
+
+/** An optional package is needed if it has the programs for this platform. */
+function isNeeded({ optional, os, cpu, libc }) {
+  if (!optional) return true
+  if (![os].flat().includes(process.platform)) return false
+  return [cpu ?? process.arch].flat().includes(process.arch) && (libc?.includes(ownLibc()) ?? true)
+}
+
 function isInstalled() {
   const there = packagesOf('node_modules/.package-lock.json')
-  return Object.entries(packagesOf('package-lock.json')).every(([path, { version, optional }]) =>
-    there[path] ? there[path].version === version && existsSync(path) : path === '' || optional,
+  return Object.entries(packagesOf('package-lock.json')).every(([path, locked]) =>
+    there[path]
+      ? there[path].version === locked.version && existsSync(path)
+      : path === '' || !isNeeded(locked),
   )
 }
 
@@ -34,14 +46,16 @@ function fail(message) {
 }
 
 function install() {
-  process.stderr.write('setting up: installing the dependencies (once, about a minute)\n')
   // Not `npm ci`: it refuses a lock file that leaves out a platform's optional packages. No install scripts:
   // every native part comes prebuilt in its package, and `prepare` would run this file again.
   const flags = ['--no-save', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
   // The npm that runs this file passes its own options on, such as those of `npm install --global --omit=optional`.
   const here = ['--no-global', '--location=project', '--no-dry-run', '--no-package-lock-only']
   const all = ['--include=dev', '--include=optional']
-  const npm = spawnSync('npm', ['install', ...flags, ...here, ...all], { stdio: ['ignore', 2, 2] })
+  const npm = spawnSync('npm', ['install', ...flags, ...here, ...all], {
+    stdio: ['ignore', 2, 2],
+    env,
+  })
   if (npm.status !== 0) fail('npm could not install the dependencies: see above')
 }
 
@@ -69,7 +83,13 @@ function installTestTools() {
 if (process.argv.includes('--agent') && process.platform !== 'linux') fail(needsLinux)
 if (process.platform === 'win32') fail('Starling cannot be built on Windows itself: use WSL 2.')
 if (process.argv.includes('--test')) installTestTools()
-if (!isInstalled()) install()
+// Under an old Node.js, such as Debian 12's, npm leaves out the optional packages that need a newer one. The second
+// install runs under the Node.js that the first one has brought.
+if (!isInstalled()) {
+  process.stderr.write('setting up: installing the dependencies (once, about a minute)\n')
+  install()
+  if (!isInstalled()) install()
+}
 checkNode()
 if (spawnSync('scripts/is-built').status !== 0) build('scripts/build.mjs')
 if (process.argv.includes('--package')) build('scripts/stamp-commit.ts')

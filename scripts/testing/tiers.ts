@@ -151,6 +151,7 @@ const long = [
   'scripts/controller-mutations',
   'scripts/fuzz-parsers',
   'scripts/linearizable',
+  'scripts/setup',
   'scripts/test',
   'sim/addresses',
   'sim/aggregation',
