@@ -148,6 +148,14 @@ export function mayHaveData({ isUsed, isPrepared }: VolumeBody): boolean {
   return isUsed || isPrepared === true
 }
 
+/**
+ * Its directory must not be replaced by an empty one. A measured size proves that it existed, even if no instance was
+ * healthy with it. A recovery that is not complete can begin again from its snapshot.
+ */
+export function needsDirectory({ isUsed, used = 0, beginsWith }: VolumeBody): boolean {
+  return isUsed || (used > 0 && beginsWith === undefined)
+}
+
 /** Whether the other instances may still count on its data or its vote. */
 export function awaitsHandoff(body: VolumeBody): boolean {
   const { needsHandoff = false, isUsed, leftBehindAt } = body

@@ -56,6 +56,24 @@ test('a backup reads a volume that was never created as empty, and fails at a lo
   assert.match(await read('db'), 'No such file or directory')
 })
 
+test('a volume with data is missed, even if its instance was never healthy', async () => {
+  const asked = cluster.agents[0]!
+  const process = { command: ['sh', '-c', 'echo rows > $VOLUME_DATA/rows; exec sleep 3600'] }
+  const checks = [{ type: 'command', command: ['false'], for: 'readiness' }]
+  const tasks = [{ name: 'main', process, checks, stopGrace: '1s' }]
+  const job = { id: 'loading', tasks, volumes: [{ name: 'data', size: 8 }] }
+  await said(asked, 'run -', JSON.stringify(job))
+  await says(asked, 'volumes', /loading.* 1\/8 MiB/)
+  const [{ id, node }] = (await asked.get('/v1/volumes?job=loading')).items
+  const host = cluster.agents.find(({ name }) => name === node)!
+  const other = cluster.agents.find((each) => each !== host)!
+  const content = contentIn(host.data, id)
+  renameSync(content, `${content}-away`)
+  const { err } = await starling(host, `volume move ${id} ${other.name} --wait --timeout 60s`)
+  assert.match(err, /cannot move .* is gone from its node/)
+  await says(host, 'status loading', /volume data is gone from this node/)
+})
+
 const canMount = spawnSync('unshare', ['--mount', 'true']).status === 0
 const withMounts = skipIf(!canMount && 'this user cannot mount a directory', test)
 

@@ -1,5 +1,6 @@
 /** The directories of volumes on this node: measures them, takes snapshots, and moves them to other nodes. */
 import { kinds } from '../../../protocol/records/kinds.ts'
+import { needsDirectory } from '../../../protocol/records/volume.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { ArtifactsFeature } from '../artifacts/feature.ts'
@@ -30,8 +31,10 @@ export function volumesFeature(
   const { backend, self, dataDir, network, runtimes, view, tell } = context
   const { timers } = context.controllers
   const directories = new VolumeDirectories(dataDir, artifacts)
-  const wasUsed = (id: string): boolean =>
-    kinds.volume.read(view().record(kinds.volume.key(self, id))?.body ?? null)?.isUsed === true
+  const wasUsed = (id: string): boolean => {
+    const body = kinds.volume.read(view().record(kinds.volume.key(self, id))?.body ?? null)
+    return body !== undefined && needsDirectory(body)
+  }
   const transfers = new VolumeTransfers(directories, network, tell, wasUsed)
   const copies = new VolumeCopies({
     self,

@@ -39,6 +39,7 @@ import {
   type ImportedVolume,
   isHandedOver,
   mayHaveData,
+  needsDirectory,
   obstacleOf,
   rollbackReason,
   type VolumeBody,
@@ -434,7 +435,9 @@ export class OwnVolumes {
   forTasks(spec: JobSpec | undefined, body: AllocationBody): readonly TaskVolume[] | undefined {
     return spec?.volumes?.map(({ name, size, keep, directories, path = `/volumes/${name}` }) => {
       const id = body.volumes?.[name] ?? null
-      const { isUsed = false, beginsWith } = (id !== null && this.#volumes.get(id)) || {}
+      const held = id === null ? undefined : this.#volumes.get(id)
+      const isUsed = held !== undefined && needsDirectory(held)
+      const beginsWith = held?.beginsWith
       const inMemory = keep === 'memory' && { inMemory: size }
       const content = { ...(beginsWith && { beginsWith }), ...(directories && { directories }) }
       return { name, id, path, isUsed, ...content, ...inMemory }
