@@ -240,4 +240,24 @@ e2e('an afterStart command runs again after an agent restart, and its result cou
   assert.match(readOrEmpty(pathOf('tasks')), /^\d+\n$/)
 })
 
+e2e('an afterStart command that fails during a stop leaves the task its grace', async () => {
+  const [up, stopping, flushed] = ['up', 'stopping', 'flushed'].map((name) =>
+    join(cluster.directory, name),
+  )
+  // The shutdown takes longer than the 2 s that a task gets at least.
+  const shutdown = `trap "" TERM; touch ${stopping}; sleep 4; touch ${flushed}; exit 0`
+  const script = `trap '${shutdown}' TERM; touch ${up}; while :; do sleep 0.1; done`
+  const afterStart = ['sh', '-c', `until [ -e ${stopping} ]; do sleep 0.1; done; exit 1`]
+  await submit(agent(0), {
+    id: 'flushing',
+    constraints: [{ attribute: 'node.name', operator: '=', value: 'n1' }],
+    tasks: [task(script, { afterStart, stopGrace: '1m' })],
+  })
+  await until(() => existsSync(up!), 'it runs', boundMs)
+  await agent(0).request('DELETE', '/v1/jobs/flushing')
+  const hasEnded = async () => (await allocationsOf(agent(0), 'flushing'))[0].state === 'complete'
+  await until(hasEnded, 'it has ended', boundMs)
+  assert.ok(existsSync(flushed!))
+})
+
 e2e.run()

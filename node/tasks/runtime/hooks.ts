@@ -3,6 +3,8 @@
 import type { Millis } from '../../../protocol/base/id.ts'
 import type { RunHandoff, StartTask } from '../../../protocol/contract/effect.ts'
 import type { Event } from '../../../protocol/contract/event.ts'
+import { durationMs } from '../../../protocol/records/job/duration.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { timerMaxMs } from '../../base/timer.ts'
 import { killTagged } from './exec-tag.ts'
 import type { CheckMonitor } from './health.ts'
@@ -27,8 +29,8 @@ const lastGraceMs = 2000
 /** If `afterStart` fails, the task is stopped, and this rejects with a RuntimeFailure. */
 export async function startTask(runtimes: Runtimes, task: TaskStart): Promise<TaskStarted> {
   const started = await runtimes.start(task)
-  const command = task.spec.afterStart
-  if (command !== undefined) await runAfterStart(runtimes, task, command, async (line) => line)
+  if (task.spec.afterStart !== undefined)
+    await runAfterStart(runtimes, task, task.spec, async (line) => line)
   return started
 }
 
@@ -41,7 +43,7 @@ export async function repeatAfterStart(
   const ref = { allocation, task: task.name }
   const secretVariables = hiddenNamesOf(task)
   await killTagged(afterStartTag(ref))
-  await runAfterStart(runtimes, ref, task.afterStart!, (output) =>
+  await runAfterStart(runtimes, ref, task, (output) =>
     checks.shown({ ref, secretVariables }, { passing: false, output }),
   )
   return { type: 'task-started', id, ...ref, ...adopted! }
@@ -50,15 +52,16 @@ export async function repeatAfterStart(
 async function runAfterStart(
   runtimes: Runtimes,
   ref: TaskRef,
-  command: readonly string[],
+  { afterStart, stopGrace }: Pick<TaskSpec, 'afterStart' | 'stopGrace'>,
   withoutSecrets: (line: string) => Promise<string>,
 ): Promise<void> {
   const { exitCode, output } = await runtimes
-    .exec(ref, command, afterStartMs, { tag: afterStartTag(ref) })
+    .exec(ref, afterStart!, afterStartMs, { tag: afterStartTag(ref) })
     .catch((error: Error) => ({ exitCode: null, output: error.message }))
   if (exitCode === 0) return
   const line = await withoutSecrets(output.trim().split('\n').at(-1)!)
-  await runtimes.stop(ref, lastGraceMs)
+  // The command may have failed because the task is stopping. A shorter grace would cut that stop short.
+  await runtimes.stop(ref, durationMs(stopGrace))
   throw new RuntimeFailure('start-failed', `afterStart command failed: ${line || exitCode}`, true)
 }
 
