@@ -193,7 +193,9 @@ export class ProcessTask {
   }
 
   #signalGroup(signal: NodeJS.Signals): void {
-    if (isRunning(this.record.wrapper)) kill(-this.record.wrapper.pid, signal)
+    // Programs such as `timeout` start their own process group.
+    for (const leader of [this.record.wrapper, this.record.command])
+      if (isRunning(leader)) kill(-leader.pid, signal)
   }
 
   close(): void {

@@ -203,8 +203,11 @@ export async function listOurs(
 
 /** Resolves once the container has ended, or if there was none. */
 export async function stopContainer(docker: Docker, id: string, graceMs: number): Promise<void> {
-  const answer = docker
-    .getContainer(id)
+  const container = docker.getContainer(id)
+  // A suspended process handles no signal until it continues. The stop does not depend on the answer.
+  if (graceMs > 0)
+    ask('signal-failed', container.kill({ signal: 'SIGCONT' })).catch(() => undefined)
+  const answer = container
     // The engine counts in whole seconds.
     .stop({ t: Math.ceil(graceMs / 1000) })
     .catch(ignoreStatus(304, 404))

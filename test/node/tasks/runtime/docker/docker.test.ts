@@ -108,6 +108,17 @@ testDocker(
 )
 
 testDocker(
+  'a suspended container can handle its stop signal',
+  withAgent(async ({ runtime }) => {
+    const polite = 'trap "exit 3" TERM; echo up; while :; do sleep 0.05; done'
+    await runtime.start(containerStart({ allocation: 'a', args: ['sh', '-c', polite] }))
+    await until(async () => (await readAll(runtime, main('a'))) === 'up\n', 'the task')
+    await runtime.signal(main('a'), 'SIGSTOP')
+    assert.equal(await runtime.stop(main('a'), 20_000), exitedWith(3))
+  }),
+)
+
+testDocker(
   'stops with the signal that the task asks for, and works where it asks to',
   withAgent(async ({ runtime }) => {
     const script = 'trap "exit 4" QUIT; trap "" TERM; pwd; while :; do sleep 0.05; done'

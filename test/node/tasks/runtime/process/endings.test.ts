@@ -142,4 +142,15 @@ test(
   }),
 )
 
+test(
+  'a suspended task that leads its own process group can handle its stop signal',
+  withProcesses(async ({ runtime }) => {
+    const script = 'trap "exit 3" TERM; kill -STOP $$; while :; do sleep 0.05; done'
+    const start = processStart({ allocation: 'a', command: ['setsid', 'sh', '-c', script] })
+    const { pid } = await runtime.start(start)
+    await until(() => readProcess(pid!)?.state === 'T', 'it is suspended')
+    assert.equal(await runtime.stop(main('a'), 20_000), exitedWith(3))
+  }),
+)
+
 test.run()
