@@ -1,6 +1,11 @@
 /** Finds secrets in a text, also if they are encoded for a URL, in JSON or in Base64. */
 import { attempt } from './attempt.ts'
 
+/**
+ * The tokens of tasks, access tokens, and JSON Web Tokens such as those of service accounts. The lookahead keeps the
+ * search linear.
+ */
+const tokens = /task:[^\s:]+:[^\s:]+:[\w-]{32,}|stl_[\w.-]+|eyJ(?:(?!eyJ)[\w-])*\.[\w-]+\.[\w-]+/g
 /** A shorter part of a Base64 text would match by chance. */
 const base64PartMin = 6
 /** Encoders differ in which characters they escape, and how. So a line is searched after decoding. */
@@ -25,13 +30,8 @@ interface Decoded {
   readonly positions: readonly number[]
 }
 
-/** Replaces the forms and the matches of `pattern`. All are found before any is replaced, because they can overlap. */
-export function redact(
-  text: string,
-  forms: readonly string[],
-  mark: string,
-  pattern?: RegExp,
-): string {
+/** Replaces the forms and all tokens. All are found before any is replaced, because they can overlap. */
+export function redact(text: string, forms: readonly string[], mark: string): string {
   const hidden = new Uint8Array(text.length)
   const hide = (line: string, positionOf: (at: number) => number): void => {
     for (const form of forms)
@@ -41,7 +41,7 @@ export function redact(
   hide(text, (at) => at)
   for (const decoded of encodings.map((encoding) => decodeLine(text, encoding)))
     if (decoded.text !== text) hide(decoded.text, (at) => decoded.positions[at]!)
-  for (const match of pattern ? text.matchAll(pattern) : [])
+  for (const match of text.matchAll(tokens))
     hidden.fill(1, match.index, match.index + match[0].length)
   let result = ''
   for (let i = 0; i < text.length; i++) {

@@ -3,8 +3,6 @@ import { formsOf, redact } from '../../base/redaction.ts'
 import { historyLimits } from './limits.ts'
 
 const mark = '[redacted]'
-/** The tokens of tasks, access tokens, and JSON Web Tokens such as those of service accounts. */
-const tokens = /task:[^\s:]+:[^\s:]+:[\w-]{32,}|stl_[\w.-]+|eyJ[\w-]+\.[\w-]+\.[\w-]+/g
 /** A runtime splits very long lines, perhaps inside a secret. So neither such a line nor its rest is kept. */
 const unsplitLength = 4096
 
@@ -24,7 +22,7 @@ export function redactLines(lines: readonly RawLine[], secrets: readonly string[
       wasLong.set(stream, isLong)
       return isLeftOut
         ? '[long line left out]'
-        : redact(text, forms, mark, tokens).slice(0, historyLimits.lineLength).toWellFormed()
+        : redact(text, forms, mark).slice(0, historyLimits.lineLength).toWellFormed()
     })
     .slice(-historyLimits.lines)
   while (Buffer.byteLength(JSON.stringify(kept)) > historyLimits.linesBytes) kept.shift()

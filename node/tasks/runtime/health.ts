@@ -267,8 +267,8 @@ export class CheckMonitor {
     { ref, secretVariables }: Pick<Watched, 'ref' | 'secretVariables'>,
     result: CheckResult,
   ): Promise<string> {
-    if (secretVariables.length === 0) return describe(result)
-    const env = await this.#options.environment(ref).catch(() => ({}))
+    const env =
+      secretVariables.length === 0 ? {} : await this.#options.environment(ref).catch(() => ({}))
     const isKnown = secretVariables.every((variable) => Object.hasOwn(env, variable))
     return isKnown ? describe(result, (text) => hideSecrets(text, { env, secretVariables })) : ''
   }
@@ -299,7 +299,7 @@ function isPatienceOver({ patientSinceMs, patienceMs }: Watched): boolean {
 const shownMax = 200
 
 /** Secrets are hidden first, since one that is cut would not be found. */
-function describe({ output, body = '' }: CheckResult, hide = (text: string) => text): string {
+function describe({ output, body = '' }: CheckResult, hide: (text: string) => string): string {
   const first = firstLineOf(hide(body))
   // Many pages begin with the status, too.
   const text = first.startsWith(output) ? first : `${hide(output)} ${first}`

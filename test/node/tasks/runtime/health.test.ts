@@ -210,6 +210,13 @@ test('tells what a check answers within its grace, in one line and without secre
   monitor.close()
 })
 
+test('hides tokens in the output of a task with or without secrets', async () => {
+  const { monitor } = watching({ environment: async () => ({ PASSWORD: 'correct horse' }) })
+  const result = { passing: false, output: `refused task:web.0.55f4525f:main:${'x'.repeat(86)}` }
+  for (const secretVariables of [[], ['PASSWORD']])
+    assert.is(await monitor.shown({ ref: main('a'), secretVariables }, result), 'refused ***')
+})
+
 test('tells nothing more after unwatch, not even what was under way', async () => {
   let asked = 0
   let finish = (): void => undefined
