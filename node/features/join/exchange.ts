@@ -38,7 +38,7 @@ export const requestSchema = having({
   /** The member signs `bindingOf`, because otherwise anybody could claim its earlier use. */
   signature,
   /** By default it is the host name, which can be any text. */
-  name: text({ max: 256, pattern: /^\P{C}*$/u }),
+  name: text({ max: 256, pattern: /^[^\p{Cc}\p{Cs}\p{Bidi_Control}]*$/u }),
   /** Other agents will reach the newcomer there. */
   host: text({ max: 256, pattern: /^[\w.:-]+$/ }),
   port: integer(1, 65_535),

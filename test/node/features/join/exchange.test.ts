@@ -102,7 +102,7 @@ exchange('a machine joins under any host name without control characters', async
   const token = await newToken()
   const identity = await identityOf(20)
   assert.match(await join(token, { identity, name: 'a\x1b[2J' }), /cannot read the request/)
-  for (const name of ['büro pc', '电脑', ''])
+  for (const name of ['büro pc', '电脑', '👨\u200d💻', 'لپ\u200cتاپ', '\uf8ff mac', ''])
     assert.is(await join(await newToken(), { identity, name }), formatKeyring(keyring), name)
 })
 
