@@ -10,15 +10,29 @@ export function quorumAtRisk(facts: Facts): Finding[] {
   if (quorum === undefined || quorum.reached === quorum.voters) return []
   const counts = ({ votes, state, isForgotten }: Patient): boolean | undefined =>
     quorum.elected ? votes && !isPresent(state) : state === 'down' && !isForgotten
-  const names = namedAbsent(nodes.filter(counts), facts)
+  const absent = nodes.filter(counts)
   const say = `${sayQuorum(quorum)}.`
-  const todo = `Start ${names} again. If a node is permanently lost, run \`starling nodes forget NODE\`.`
+  const todo = adviceFor(absent, facts)
   if (quorum.reached < quorum.needed)
     return [problem('quorum-lost', `${say} Singletons and quorum writes do not work.`, todo)]
   if (!quorum.elected) return [warning('quorum-at-risk', say, todo)]
   if (quorum.failureTolerance > 0) return []
-  const replace = `Start ${names} again, or add a node. It replaces a dead voter automatically.`
-  return [warning('quorum-at-risk', say, replace)]
+  const replace = 'again, or add a node. It replaces a dead voter automatically.'
+  return [warning('quorum-at-risk', say, adviceFor(absent, facts, replace))]
+}
+
+/** A revoked node cannot start again, and counts until it is forgotten. */
+export function adviceFor(
+  absent: readonly Patient[],
+  facts: Facts,
+  afterNames = 'again. If a node is permanently lost, run `starling nodes forget NODE`.',
+): string {
+  const revoked = absent.filter(({ isRevoked }) => isRevoked)
+  const others = absent.filter(({ isRevoked }) => !isRevoked)
+  const start = `Start ${namedAbsent(others, facts)} ${afterNames}`
+  if (revoked.length === 0) return start
+  const forget = `Run \`starling nodes forget NODE\` for the revoked ${namedAbsent(revoked, facts)}.`
+  return others.length === 0 ? forget : `${forget} ${start}`
 }
 
 /** A live node may have the same name as an absent one. */

@@ -7,7 +7,7 @@ import { isStrict } from '../../../../protocol/placement/job/strict.ts'
 import { compactDuration } from '../../../client/units.ts'
 import { restoreAdvice } from '../../backup/words.ts'
 import { type Facts, type Finding, nameOf } from './facts.ts'
-import { namedAbsent, quorumAtRisk } from './quorum.ts'
+import { adviceFor, namedAbsent, quorumAtRisk } from './quorum.ts'
 import { problem, type Rule, warning } from './rule.ts'
 
 /** A failover waits for three leases of 15 s. An instance that waits longer than this needs a person. */
@@ -55,7 +55,7 @@ function lostQuorum(facts: Facts): Finding[] {
         'no-quorum',
         `The singleton job ${id} is waiting for ${names}: ` +
           `it needs ${needed} of ${voters.length} voters, and has ${here}.`,
-        `Start ${names} again. If a node is permanently lost, run \`starling nodes forget NODE\`.`,
+        adviceFor(absent, facts),
       ),
     }))
 }

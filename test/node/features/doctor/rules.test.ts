@@ -230,4 +230,13 @@ rules(
   },
 )
 
+rules('a revoked voter has to be forgotten, since it cannot start again', () => {
+  const nodes = [{}, leftVoter, { node: { state: 'down', votes: true, isRevoked: true } }].map(
+    (illness, i) => patient(i + 1, illness),
+  )
+  const findings = diagnose({ nodes, isLocked: true, quorum: { ...quorum, reached: 1 } })
+  const { todo } = findings.find(({ cause }) => cause === 'quorum-lost')
+  assert.match(todo, /^Run `starling nodes forget NODE` for the revoked n3\. Start n2 again\./)
+})
+
 rules.run()
