@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { crc32, deflateRawSync } from 'node:zlib'
+import { crc32, deflateRawSync, zstdCompressSync } from 'node:zlib'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { extract } from '../../../../node/base/archive/extract.ts'
@@ -79,7 +79,7 @@ const extractHere = () => extract(archive!, target!, (what) => assert.unreachabl
 extracting('a package of conda, in which the files are packed once more', async () => {
   mkdirSync(join(source!, 'bin'))
   writeFileSync(join(source!, 'bin/tool'), 'a program')
-  const inner = execFileSync('tar', ['-C', source!, '--zstd', '-c', 'bin'])
+  const inner = zstdCompressSync(execFileSync('tar', ['-C', source!, '-c', 'bin']))
   const names = ['metadata.json', 'pkg-tool-1.0.tar.zst', 'info-tool-1.0.tar.zst']
   writeFileSync(archive!, zipOf(names.map((name) => ({ name, content: inner }))))
   await extractHere()
