@@ -51,7 +51,7 @@ const explanations: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /rootfs is marked read-only/,
-    'the engine copies no files, artifacts or payload into a container with docker.readOnly: use docker.directories, or mount the artifact',
+    'no file can be copied into a container with docker.readOnly: use docker.directories, or mount the artifact',
   ],
   [/driver does not support reading/, 'the engine keeps no logs with this docker.logs.driver'],
 ]
