@@ -2,10 +2,6 @@
 export const retried: ReadonlyMap<string, string> = new Map([
   ['test/e2e/backups.test.ts', 'it can hang, probably when rclone is starved of CPU'],
   [
-    'test/e2e/docker.test.ts',
-    "a TCP check can pass early, if Docker's proxy gets no CPU for 100 ms",
-  ],
-  [
     'test/e2e/full-disk.test.ts',
     'a read can be refused after a restart, probably while the agent catches up',
   ],

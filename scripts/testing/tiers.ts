@@ -110,6 +110,7 @@ const long = [
   'node/cluster/network/network',
   'node/cluster/network/relay',
   'node/cluster/network/wire/stream',
+  'node/tasks/runtime/docker/checks',
   'node/tasks/runtime/docker/engine-loss',
   'node/tasks/runtime/docker/files',
   'node/tasks/runtime/docker/images',

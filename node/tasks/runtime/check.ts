@@ -28,7 +28,9 @@ export interface CheckTarget {
   readonly host: string
   /** 0 for a command, which needs none. */
   readonly port: number
-  readonly engine?: Pick<ContainerEngine, 'healthCommand'> | undefined
+  readonly engine?: Pick<ContainerEngine, 'healthCommand' | 'lacksListener'> | undefined
+  /** A container whose check is not passing. The engine's proxy alone must not make it pass. */
+  readonly isUnproven?: boolean
 }
 
 /** Resolves with undefined when the check could not be run, because the task's engine does not answer. */
@@ -67,11 +69,13 @@ function resultOf({ exitCode, output }: ExecResult, isAlert = false): CheckResul
 
 /**
  * Docker's proxy accepts connections to a published port even if nobody listens in the container, and then closes
- * them at once. So a connection counts only if it is still open after this time, or if something was received.
+ * them at once. So a connection counts only if it is still open after this time, or if something was received. A proxy
+ * that gets no CPU closes later. So without a listener in the container, the connection must last until the timeout.
  */
 const settleMs = 100
 
-function runTcp({ host, port }: CheckTarget, timeoutMs: number): Promise<CheckResult> {
+function runTcp(target: CheckTarget, timeoutMs: number): Promise<CheckResult> {
+  const { ref, host, port, engine, isUnproven } = target
   return new Promise((resolve) => {
     const socket = connect({ host, port })
     let settling: NodeJS.Timeout | undefined
@@ -82,10 +86,17 @@ function runTcp({ host, port }: CheckTarget, timeoutMs: number): Promise<CheckRe
       resolve({ passing, output })
     }
     const pass = (): void => finish(true, `connected to port ${port}`)
-    const timer = setTimeout(() => finish(false, `no answer within ${timeoutMs} ms`), timeoutMs)
-    socket.once('connect', () => {
+    const timer = setTimeout(() => {
+      if (socket.connecting) finish(false, `no answer within ${timeoutMs} ms`)
+      else setImmediate(pass)
+    }, timeoutMs)
+    const settle = async (): Promise<void> => {
+      if (isUnproven && (await engine?.lacksListener(ref, port).catch(() => false))) return
       // Timers run before sockets are read, so a busy agent may not have seen the close yet.
-      settling = setTimeout(() => setImmediate(pass), Math.min(settleMs, timeoutMs / 2))
+      setImmediate(pass)
+    }
+    socket.once('connect', () => {
+      settling = setTimeout(settle, Math.min(settleMs, timeoutMs / 2))
     })
     socket.once('data', pass)
     socket.once('end', () => finish(false, `port ${port} closed the connection at once`))

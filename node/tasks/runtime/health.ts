@@ -40,7 +40,7 @@ type Machine = Pick<MachineAddresses, 'bind' | 'refresh'>
 
 export interface CheckMonitorOptions {
   readonly exec: Exec
-  /** Checks of the type `image` need it. */
+  /** Checks of containers need it. */
   readonly engine?: CheckTarget['engine']
   /** The variables that a running task was started with. */
   readonly environment: Runtime['environment']
@@ -98,6 +98,7 @@ interface Watched {
   readonly port: number
   /** The mesh address at which the port is, or else the one to which its job binds it. */
   readonly host: string | undefined
+  readonly isContainer: boolean
   readonly secretVariables: readonly string[]
   /** It has passed under an earlier agent, so its delay and grace are over. */
   readonly hasPassedBefore: boolean
@@ -147,6 +148,7 @@ export class CheckMonitor {
         host: mesh
           ? meshHostOf(task, spec, mesh)
           : task.ports.find(({ name }) => name === spec.port)?.bind,
+        isContainer: task.docker !== undefined,
         secretVariables,
         hasPassedBefore: passedBefore.includes(index),
         startedAtMs: now,
@@ -219,7 +221,9 @@ export class CheckMonitor {
   async #run(check: Watched): Promise<void> {
     if (!check.isWatched) return
     const host = this.#hostOf(check)
-    const target = { ref: check.ref, host, port: check.port, engine: this.#options.engine }
+    const { ref, port, isContainer, state } = check
+    const isUnproven = isContainer && !state.passing
+    const target = { ref, host, port, isUnproven, engine: this.#options.engine }
     const result = await runCheck(check.spec, target, this.#options.exec)
     if (!check.isWatched) return
     check.runs++

@@ -251,6 +251,8 @@ export interface ContainerEngine {
   attach(ref: TaskRef, client: Client): Promise<void>
   /** Connects to any TCP port of a running task, whether it is published or not. */
   connect(ref: TaskRef, port: number): Promise<Socket>
+  /** Whether nothing in a running task listens behind a published TCP port. False if the agent cannot tell. */
+  lacksListener(ref: TaskRef, published: number): Promise<boolean>
   /** A time that parts the lines of a running task from those of its earlier runs. Undefined if there were none. */
   restartedAt(ref: TaskRef): Promise<number | undefined>
   /** The directories of this machine in which the engine keeps its data. */

@@ -10,6 +10,7 @@ import { spawn } from '../../../base/spawn.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import type { ContainerEngine, TaskRef } from '../runtime.ts'
 import { type Client, Terminal } from '../session.ts'
+import { addressIn, parseSockets, readSockets } from '../sockets.ts'
 import { dial, inspectExisting, isLocal } from './engine/engine.ts'
 import { isOfContainer } from './first-process.ts'
 import { followSize, passOn } from './session.ts'
@@ -18,13 +19,14 @@ type Container = Docker.ContainerInspectInfo
 
 const connector = fileURLToPath(new URL('./connector.ts', import.meta.url))
 const connectorMs = 10_000
+const loopback = /^(::ffff:)?127\.|^::1$/
 
 /** `runningId` rejects if the task does not run. */
 export function reachInto(
   docker: Docker,
   runningId: (ref: TaskRef) => Promise<string>,
   policy: NodePolicy,
-): Pick<ContainerEngine, 'attach' | 'connect' | 'restartedAt'> {
+): Pick<ContainerEngine, 'attach' | 'connect' | 'lacksListener' | 'restartedAt'> {
   const find = async (ref: TaskRef) => await inspectExisting(docker, await runningId(ref))
   return {
     async attach(ref, client) {
@@ -32,6 +34,7 @@ export function reachInto(
       await attach(docker, await find(ref), client)
     },
     connect: async (ref, port) => await connect(docker, await find(ref), port),
+    lacksListener: async (ref, port) => await lacksListener(docker, await find(ref), port),
     async restartedAt(ref) {
       const { FinishedAt, StartedAt } = (await find(ref)).State
       // Lines can be stamped a little after the one, and a little before the other.
@@ -65,15 +68,35 @@ function openStreams(docker: Docker, id: string, stdin: boolean): Promise<Duplex
   })
 }
 
+/** The tasks of a group have the network of its holder. */
+async function networkOf(docker: Docker, task: Container): Promise<Container['NetworkSettings']> {
+  const [mode, holder] = (task.HostConfig.NetworkMode ?? '').split(':')
+  return (mode === 'container' ? await inspectExisting(docker, holder!) : task).NetworkSettings
+}
+
+async function lacksListener(docker: Docker, task: Container, published: number): Promise<boolean> {
+  const { Ports } = await networkOf(docker, task)
+  const [inner] =
+    Object.entries(Ports ?? {}).find(
+      ([name, all]) =>
+        name.endsWith('/tcp') && all?.some((it) => Number(it.HostPort) === published),
+    ) ?? []
+  if (inner === undefined || !isOfContainer(task.State.Pid, task.Id)) return false
+  const table = await readSockets(task.State.Pid, 'tcp')
+  const isReachable = parseSockets(table, [Number.parseInt(inner, 10)]).some(
+    ({ state, address }) => state === 'listening' && !loopback.test(addressIn(address)),
+  )
+  return table.trim() !== '' && !isReachable
+}
+
 /**
  * The container's own address is the cheapest way. Only root can reach what listens on the container's loopback. And
  * where the engine runs in a virtual machine, only published ports can be reached.
  */
 async function connect(docker: Docker, task: Container, port: number): Promise<Socket> {
-  const [mode, holder] = (task.HostConfig.NetworkMode ?? '').split(':')
-  const { NetworkSettings } = mode === 'container' ? await inspectExisting(docker, holder!) : task
+  const NetworkSettings = await networkOf(docker, task)
   const own = Object.values(NetworkSettings.Networks).flatMap(({ IPAddress }) => IPAddress || [])
-  const addresses = mode === 'host' ? ['localhost'] : own
+  const addresses = task.HostConfig.NetworkMode === 'host' ? ['localhost'] : own
   const { Pid } = task.State
   const mayEnter = process.getuid?.() === 0 && isOfContainer(Pid, task.Id)
   const published = mayEnter ? [] : (NetworkSettings.Ports?.[`${port}/tcp`] ?? [])
