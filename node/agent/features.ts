@@ -99,7 +99,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     backup,
     paths,
     doctor: doctorFeature(context, settings, kubernetes.loadRouteSource, paths, backup),
-    alerts: alertsFeature(context, backup, kubernetes.loadRouteSource),
+    alerts: alertsFeature(context, backup, deletions.gate, kubernetes.loadRouteSource),
     conflicts: conflictsFeature(context, kubernetes.lostObjects),
     ...Object.fromEntries(
       Object.entries(standalone).map(([name, create]) => [name, create(context)]),

@@ -4,6 +4,7 @@ import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Context, Feature } from '../../api/feature.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { BackupFeature } from '../backup/feature.ts'
+import type { DeletionGate } from '../deletions/gate.ts'
 import type { Expiry } from '../ingress/overview.ts'
 import type { LoadRouteSource } from '../ingress/table/read.ts'
 import { conditions } from './conditions.ts'
@@ -19,6 +20,7 @@ const certificatesMs = 30_000
 export function alertsFeature(
   context: Context,
   backup: BackupFeature,
+  gate: DeletionGate,
   loadRouteSource: LoadRouteSource,
 ): Feature {
   const { backend, view, directory } = context
@@ -55,6 +57,7 @@ export function alertsFeature(
       notifier ??= new Notifier({
         backend,
         timers,
+        gate,
         receivers,
         send,
         problems: await loadProblems(),

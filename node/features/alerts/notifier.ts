@@ -6,6 +6,7 @@ import { rankOf } from '../../../protocol/base/owner.ts'
 import { conditionOf } from '../../../protocol/records/condition.ts'
 import type { Backend } from '../../api/backend.ts'
 import type { Timers } from '../../base/controller/timers.ts'
+import type { DeletionGate } from '../deletions/gate.ts'
 import type { Finding } from '../doctor/rules/facts.ts'
 import { type OpenAlert, OpenAlerts } from './open-alerts.ts'
 import { keyOf, type Problems } from './problems.ts'
@@ -26,6 +27,7 @@ export type Send = (
 export interface NotifierInit {
   readonly backend: Backend
   readonly timers: Timers
+  readonly gate: DeletionGate
   readonly receivers: Receivers
   readonly problems: Problems
   readonly send: Send
@@ -60,13 +62,13 @@ export class Notifier {
 
   async reconcile(signal: AbortSignal): Promise<void> {
     const { backend, timers, problems } = this.#init
-    const receivers = this.#init.receivers.read() ?? []
     const rank = backend.ready() ? this.#rank() : senders
     const now = timers.now()
     // An agent that was frozen has not watched the problems meanwhile.
     const before = now - this.#ranAt < holdMs ? this.#dueSince : new Map<string, number>()
     this.#dueSince = new Map()
-    await this.#open.write([], rank === 0 ? this.#orphans(receivers) : [])
+    await this.#open.write([], rank === 0 ? await this.#provenOrphans() : [])
+    const receivers = this.#init.receivers.read() ?? []
     for (const name of this.failures.keys())
       if (rank >= senders || receivers.every((it) => it.name !== name)) this.failures.delete(name)
     if (rank >= senders) return
@@ -112,7 +114,14 @@ export class Notifier {
       : senders
   }
 
-  #orphans(receivers: readonly Receiver[]): OpenAlert[] {
+  /** An agent that is behind can have an alert without its receiver. To drop that one would lose its end. */
+  async #provenOrphans(): Promise<OpenAlert[]> {
+    if (this.#orphans().length === 0) return []
+    return (await this.#init.gate.doubt('all')) === undefined ? this.#orphans() : []
+  }
+
+  #orphans(): OpenAlert[] {
+    const receivers = this.#init.receivers.read() ?? []
     // Without the key, the list is unknown.
     if (receivers.length === 0 && this.#init.receivers.exists()) return []
     const names = receivers.flatMap(({ name, type }) => (type === 'heartbeat' ? [] : name))

@@ -27,7 +27,7 @@ export class Alerts implements Subject {
   }
 
   start(node: Node): void {
-    const { backend, timers, view } = node
+    const { backend, timers, gate, view } = node
     const send: Send = (_, message) =>
       node
         .callOutside(
@@ -39,6 +39,7 @@ export class Alerts implements Subject {
     const notifier = new Notifier({
       backend,
       timers,
+      gate,
       problems,
       send,
       receivers: receiversOf(backend),

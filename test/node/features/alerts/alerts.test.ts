@@ -1,6 +1,8 @@
 /** Real cores and notifiers on virtual time. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { OpenAlerts } from '../../../../node/features/alerts/open-alerts.ts'
+import { receiversOf } from '../../../../node/features/alerts/receivers.ts'
 import { ownersOf } from '../../../../protocol/base/owner.ts'
 import { Random } from '../../../../protocol/base/random.ts'
 import { Alerts } from '../../../../scripts/controller-fuzzer/subjects/alerts.ts'
@@ -145,6 +147,22 @@ test('the alerts of both sides of a network partition end', async () => {
   await expect(...keys.map((key) => `+${key}`))
   world.network.healAll()
   await expect(...keys.map((key) => `-${key}`))
+})
+
+test('open alerts are dropped with their receiver, but not by a node that lacks it', async () => {
+  const { world, alerts } = await cluster()
+  const [behind, current] = ['n1', 'n2'].map((id) => world.node(id).backend)
+  const open = () => new OpenAlerts(behind).all().map(({ finding }) => finding.cause)
+  world.network.partition(['n1'], ['n2', 'n3'])
+  world.spawn(receiversOf(current).write([{ name: 'new', type: 'slack', url: 'https://new.test' }]))
+  // An interrupted synchronization has brought the alert, but not its receiver.
+  const finding = { cause: 'backup-stale', severity: 'warning', say: 'Old.', todo: 'Look.' }
+  world.spawn(new OpenAlerts(behind).write([{ receiver: 'new', finding, isSent: true }]))
+  await world.advance(200_000)
+  world.network.healAll()
+  await world.advance(200_000)
+  assert.ok(alerts.messages.includes('-backup-stale'))
+  assert.equal(open(), [])
 })
 
 test('a lone node with a full disk sends each message once', async () => {
