@@ -27,4 +27,10 @@ test('S14 holds while the controllers delete things of each kind', async () => {
   for (const kind of ['agents', 'certificates']) assert.ok(done.has(`${kind} replaced`), kind)
 })
 
+test('a namespace that was emptied goes, although the note of its owner expires meanwhile', async () => {
+  const { findings, trace } = await runSeed(725_059, { membersMin: 3, membersMax: 7 })
+  assert.equal([...findings], [])
+  assert.ok(trace.some((line) => line.includes('writes -k8s:namespaces::o6')))
+})
+
 test.run()

@@ -119,7 +119,9 @@ function deletionOf(
     async carryOut() {
       if (isNamespace) await empty(store, name, keep)
       return store.inTurn(namespace, async () => {
-        const plan = latest()?.plan()
+        // An emptied namespace must go. Its verdict can have changed, because its volumes or its owner's note are gone.
+        const isEmptied = isNamespace && store.state().documents.get(stored.name) === stored
+        const plan = isEmptied ? action.plan(store.state()) : latest()?.plan()
         return plan !== undefined && (await commitOrThrow(store, guarded(store.state(), plan)))
       })
     },

@@ -51,7 +51,8 @@ export interface Action {
   readonly causes?: readonly OwnerReference[]
   /** Set if an API still serves the object that is deleted. */
   readonly removal?: Removal
-  plan(): Plan
+  /** A deletion can be planned again for a later state, if the object is unchanged. */
+  plan(later?: State): Plan
 }
 
 interface Subject {
@@ -116,7 +117,7 @@ function deletion(
   isForeground = false,
 ): Verdict {
   const { state, stored, resource, held } = subject
-  const plan = () => planDeletion(state, resource, held, { isForced: false, isForeground })
+  const plan = (at = state) => planDeletion(at, resource, held, { isForced: false, isForeground })
   const proof = isRestorable(subject) ? 'all-but-one' : 'all'
   const quorum = causes.some(({ uid }) => isCovered(subject, uid)) ? 'none' : proof
   const removal = { resource, held }
