@@ -44,6 +44,8 @@ install: a release is made and linted. Its files are installed, upgraded and rem
   rpm, dockerd, docker-compose, ansible-playbook, dpkg-scanpackages, shellcheck, lintian, ansible-lint, terraform, and
   Ubuntu's keys in /usr/share/keyrings/ubuntu-archive-keyring.gpg.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
+new-user: an ordinary user on a minimal Debian 12 runs npm start and npm test, and installs from the package and from
+  a git URL. It uses the last commit, and needs root and mmdebstrap.
 servers: the deb is installed with the mesh on two emulated Debian machines, one with ufw and one with firewalld. All
   kinds of tasks call each other. Then come an upgrade, a restart of Docker, a reboot with PostgreSQL, a purge and the
   tests of the container runtime. It needs root, mmdebstrap, qemu-system-x86_64, ssh, curl, busybox and 8 GB of memory.

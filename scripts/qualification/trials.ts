@@ -28,6 +28,7 @@ import { trySimulatedHistories } from '../trials/linearizable/simulated.ts'
 import { tryLinearizable } from '../trials/linearizable/trial.ts'
 import { tryMesh } from '../trials/mesh/trial.ts'
 import { tryMesos } from '../trials/mesos/trial.ts'
+import { tryNewUser } from '../trials/new-user/trial.ts'
 import { tryOperator } from '../trials/operator/trial.ts'
 import { tryOperators } from '../trials/operators/trial.ts'
 import { tryOutlets } from '../trials/outlets/trial.ts'
@@ -72,6 +73,7 @@ export const trials: { readonly [name: string]: Trial } = {
   keys: tryKeys,
   peers: tryPeers,
   install: tryInstall,
+  'new-user': tryNewUser,
   servers: tryServers,
   upgrade: tryUpgrade,
   disasters: tryDisasters,

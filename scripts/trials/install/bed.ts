@@ -38,6 +38,7 @@ const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,wireguard-tools,
 /** What mmdebstrap needs to know of each system. Debian has no package with the keys of Ubuntu. */
 const systems = {
   debian: `--include=${packages},busybox bookworm draft.tar`,
+  npm: '--include=npm,git,ca-certificates bookworm draft.tar',
   // A container has the kernel of its host, which may lack WireGuard.
   cloud:
     '--include=systemd-sysv,dbus,udev,kmod,busybox,cloud-init,wireguard-go ' +
