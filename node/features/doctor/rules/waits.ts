@@ -47,6 +47,7 @@ function lostQuorum(facts: Facts): Finding[] {
   const [here, needed] = [voters.length - absent.length, majorityOf(voters.length)]
   if (absent.length === 0 || here >= needed) return []
   const names = namedAbsent(absent, facts)
+  const todo = adviceFor(absent, facts)
   return jobs
     .filter(({ spec, waiting, live, running }) => isStrict(spec) && (waiting > 0 || live > running))
     .map(({ id }) => ({
@@ -55,7 +56,7 @@ function lostQuorum(facts: Facts): Finding[] {
         'no-quorum',
         `The singleton job ${id} is waiting for ${names}: ` +
           `it needs ${needed} of ${voters.length} voters, and has ${here}.`,
-        adviceFor(absent, facts),
+        todo,
       ),
     }))
 }
