@@ -19,7 +19,7 @@ import {
 } from './container.ts'
 import { ask, infoOf, inspect, inspectImage, removeContainer } from './engine/engine.ts'
 import { statusOf } from './engine/failure.ts'
-import { containerName, previousName, readLabels } from './engine/labels.ts'
+import { containerName, previousName, readLabels, tagLabel } from './engine/labels.ts'
 import { fillFromImage } from './engine/volumes.ts'
 import { hasAddresses, sliceFor } from './examine.ts'
 import type { GroupNetworks } from './group-networks.ts'
@@ -32,9 +32,6 @@ import { putNodeFiles } from './node-files.ts'
 import { requirePermission, requireUser, wishesOfFound } from './permission.ts'
 import { resolverFor } from './resolver.ts'
 import { resultMountsOf } from './result-file.ts'
-
-/** The name in the job, on a container that was made of a digest. The policy of the node goes by that name. */
-const tagLabel = 'starling.image'
 
 /** Where a container finds the files that are kept elsewhere. */
 const linkedPath = '/starling-files'
@@ -80,11 +77,7 @@ export class ContainerCreator {
 
   /** Resolves with what a container has that an earlier agent has made, in the terms of a policy. */
   async wishesOf(found: Docker.ContainerInspectInfo): Promise<Wish[]> {
-    return wishesOfFound(
-      found,
-      this.#directory,
-      (await this.#signatures.askedAs(found.Config.Image)) ?? found.Config.Labels?.[tagLabel],
-    )
+    return wishesOfFound(found, this.#directory, await this.#signatures.askedAs(found.Config.Image))
   }
 
   /**

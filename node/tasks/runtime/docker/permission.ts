@@ -19,7 +19,7 @@ import { resolversIn } from './bridges.ts'
 import { lentPermissions } from './container.ts'
 import type { EngineVolume } from './engine/answers.ts'
 import { infoOf, inspect } from './engine/engine.ts'
-import { folderLabel } from './engine/labels.ts'
+import { folderLabel, tagLabel } from './engine/labels.ts'
 import { provideVolume, requireSameDriver } from './engine/volumes.ts'
 import { isNameOfFile } from './images/name.ts'
 import { podLogsIn } from './log-mounts.ts'
@@ -114,7 +114,8 @@ export function wishesOfFound(
   const mapped: Docker.DeviceMapping[] = HostConfig.Devices ?? []
   const devices = mapped.filter((each) => each.CgroupPermissions !== lentPermissions)
   const added: string[] = HostConfig.CapAdd ?? []
-  const image = isNameOfFile(Config.Image) ? pushed : (signed ?? Config.Image)
+  const asked = signed ?? Config.Labels?.[tagLabel] ?? Config.Image
+  const image = isNameOfFile(Config.Image) ? pushed : asked
   const wishes = wishesOfContainer({
     image,
     network: HostConfig.NetworkMode === 'host' ? 'host' : 'bridge',

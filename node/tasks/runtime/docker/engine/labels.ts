@@ -19,6 +19,9 @@ export interface Labelled extends TaskRef {
 /** On a volume of the engine, this label names the folder for which it was made: `/shop`, or `/` for none. */
 export const folderLabel = 'starling.folder'
 
+/** The name in the job, on a container that was made of a digest. The policy of the node goes by that name. */
+export const tagLabel = 'starling.image'
+
 export function labelsOf(of: Labelled): { [label: string]: string } {
   return {
     'starling.cluster': of.cluster,

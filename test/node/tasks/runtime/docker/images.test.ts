@@ -1,5 +1,6 @@
 /** How images come into a real engine, and which of them leave it again. */
 
+import { execSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
@@ -12,6 +13,7 @@ import { storedLogin } from '../../../../../node/tasks/runtime/docker/images/log
 import { requireNameless } from '../../../../../node/tasks/runtime/docker/images/nameless.ts'
 import { saveImage } from '../../../../../node/tasks/runtime/docker/images/save.ts'
 import type { TidyPolicy } from '../../../../../node/tasks/runtime/runtime.ts'
+import { Runtimes } from '../../../../../node/tasks/runtime/runtimes.ts'
 import { image } from '../../../../../scripts/testbed/docker-engine.ts'
 import { skipIf } from '../../../../skip.ts'
 import { exitOf, main, until } from '../fixture.ts'
@@ -69,6 +71,29 @@ testDigests(
     assert.is((await runtime.start({ ...start, imageDigest: other! })).image, other)
     assert.ok(await failureOf(runtime.engine!.digestOf(startOf(host, 'first', {}))))
   }),
+)
+
+testDigests(
+  'a container from before the image keys is not entered, although its tag was resolved',
+  withAgent(
+    async (first, another) => {
+      const source = execSync('command -v busybox', { encoding: 'utf8' }).trim()
+      const mounts = [{ source, target: '/sleep', readOnly: true }]
+      const wishes = { credentials, mounts, args: ['/sleep', '600'] }
+      const start = startOf(await startRegistry(['early']), 'early', wishes)
+      await first.runtime.start({
+        ...start,
+        imageDigest: (await first.runtime.engine!.digestOf(start))!,
+      })
+      await first.runtime.close()
+      const { runtime, policy } = another({ 'host-paths': ['all'], 'image-keys': ['all=/key'] })
+      const runtimes = new Runtimes({ runtimes: [runtime], dataDir: '/', policy })
+      assert.ok((await runtimes.open())[0]?.running)
+      assert.throws(() => policy.requireEntry(start), /early before it has verified its signature/)
+      await runtimes.close()
+    },
+    { 'host-paths': ['all'] },
+  ),
 )
 
 testDigests(
