@@ -93,21 +93,32 @@ class SignatureTrial {
     bed.sign(bed.push(tag('moved'), 'first'), 'ours', format)
     bed.push(tag('moved'), 'second')
     await expect('a tag that has moved since', tag('moved'), refusal('no signatures found'))
-    bed.push(tag('good'), 'replaced')
-    await expect('a verified tag that has moved keeps its digest', tag('good'), /genuine/)
-    for (const pull of ['always', 'possible'])
-      await expect(`the same with pull: ${pull}`, tag('good'), refusal('no signatures'), { pull })
+    await this.#step(`${format}: a job keeps its digest when its tag moves`, async () => {
+      const id = await this.#submit(tag('good'))
+      await says(this.#agent, `logs ${id}`, /genuine/)
+      bed.push(tag('good'), 'replaced')
+      bed.run(`docker rm -f $(docker ps -q -f label=starling.job=${id})`)
+      await until(() => this.#printed(id).includes('genuine'), `${id} runs again`, 60_000, 300)
+      await said(this.#agent, `stop ${id}`)
+    })
+    for (const pull of ['missing', 'always', 'possible'])
+      await expect(`a new job of that tag, pull: ${pull}`, tag('good'), refusal('no signatures'), {
+        pull,
+      })
     await bed.copySignature(good, unsigned, format)
     await expect('the signature of another image', tag('unsigned'), refusal('no matching.*digest'))
     bed.run('echo {} > failed.json')
     const attest = 'attest --predicate failed.json --type https://example.com/failed'
     bed.sign(bed.push(tag('attested'), 'attested'), 'ours', format, attest)
-    await expect('only an attestation of the key', tag('attested'), refusal('not a signature'))
+    // cosign finds an attestation among the signatures only in the bundle format.
+    const why = format === 'bundle' ? 'not a signature' : 'no signatures found'
+    await expect('only an attestation of the key', tag('attested'), refusal(why))
   }
 
   async #withoutRegistry(): Promise<void> {
     const [bed, agent] = [this.#bed, this.#agent]
-    const [known, fresh] = [`${bed.host}/shop/bundle:good`, `${bed.host}/shop/fresh:1`]
+    const [known, fresh] = [`${bed.host}/shop/known:1`, `${bed.host}/shop/fresh:1`]
+    bed.sign(bed.push(known, 'genuine'), 'ours', 'bundle')
     bed.sign(bed.push(fresh, 'fresh'), 'ours', 'bundle')
     bed.run(`docker pull ${fresh}`)
     await this.#expect('without the login', fresh, refusal("did not return the image's digest"), {
@@ -135,11 +146,11 @@ class SignatureTrial {
 
   async #changeKeys(): Promise<void> {
     const [bed, { directory }] = [this.#bed, this.#cluster]
-    const [ours, theirs] = [`${bed.host}/shop/bundle:good`, `${bed.host}/shop/bundle:foreign`]
+    const [ours, theirs] = [`${bed.host}/shop/known:1`, `${bed.host}/shop/bundle:foreign`]
     await this.#restart('ours', 'theirs')
     await this.#expect('the second of two keys', theirs, /foreign/)
     bed.run(`cp theirs.pub ${join(directory, 'ours.pub')}`)
-    await this.#expect('verified by a key that was replaced since', ours, refusal('no signatures'))
+    await this.#expect('verified by a key that was replaced since', ours, refusal('no matching'))
   }
 
   /** Images of the repositories in `shop/` need a signature by one of these keys from now on. */
@@ -156,6 +167,11 @@ class SignatureTrial {
     const task = { name: 'main', docker: { image, credentials, ...more } }
     await said(this.#agent, 'run -', JSON.stringify({ id, tasks: [{ ...task, stopGrace: '1s' }] }))
     return id
+  }
+
+  /** Returns the output of the job's running containers. */
+  #printed(id: string): string {
+    return this.#bed.run(`docker ps -q -f label=starling.job=${id} | xargs -r -n1 docker logs`)
   }
 
   /** `outcome` is what the container prints, or the refusal. After a refusal there must be no container. */
