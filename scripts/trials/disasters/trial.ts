@@ -59,7 +59,7 @@ async function loseNode(site: Site): Promise<void> {
     127.0.0.1:4600/metrics | grep -c ^starling_node_down`
   await site.expect('the metrics miss the node', missed, /^1\n/)
   site.join(6, '--name m5 --labels rack=c')
-  await site.expect('its successor counts', 'starling why ledger', /3 of 5 nodes/)
+  await site.expect('its successor counts', 'starling status', /5 of 5 voters/)
   await site.expect('the metrics miss no node', missed, /^0\n/)
   await site.expect('they have all that the page names', `${missed.split('|')[0]}`, namedMetrics())
 }
@@ -76,13 +76,13 @@ async function loseRack(site: Site): Promise<void> {
   site.destroy(2, 3)
   await site.expect('web is whole without the rack', 'starling ps', runsOn('web', '145', 3))
   site.follow('disaster-recovery.md', 'Recover from a lost rack')
-  await site.expect('three nodes count', 'starling why ledger', /2 of 3 nodes/)
+  await site.expect('three nodes count', 'starling status', /3 of 3 voters/)
   assert.equal(ledger(), before)
 }
 
 async function loseMajority(site: Site): Promise<void> {
   site.destroy(4, 6)
-  await site.expect('ledger has stopped', 'starling why ledger', /waiting for a quorum/)
+  await site.expect('ledger has stopped', 'starling why ledger', /waiting for a quorum|needs a quorum/)
   await site.expect('web is whole on the last node', 'starling ps', runsOn('web', '1', 3))
   site.follow('disaster-recovery.md', 'Recover from loss of quorum')
   await site.expect('ledger runs again', 'starling ps', runsOn('ledger', '1'))
@@ -112,6 +112,6 @@ async function takeOut(site: Site): Promise<void> {
   site.follow('drain-and-rebalance.md', 'Remove a node from the cluster')
   site.type('command sh install.sh --uninstall', 8)
   await site.expect('db has left with its data', starts, /^m5\nm1\n(m2\n)+m7\n$/)
-  await site.expect('the machine no longer counts', 'starling why ledger', /1 of 1 nodes/)
+  await site.expect('the machine no longer counts', 'starling status', /1 of 1 voter/)
   await site.expect('web answers', page, /^open sesame\n$/)
 }
