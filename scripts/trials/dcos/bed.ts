@@ -58,7 +58,8 @@ export class DcosBed {
     this.write({ 'sitecustomize.py': shim })
     const first = await this.cluster.add()
     const second = await this.cluster.add(['--auth', 'always'])
-    await this.cluster.whole(patienceMs)
+    // The second agent refuses requests without a token.
+    await until(async () => (await first.aliveCount()) === 2, 'both agents are up', patienceMs)
     this.#env = {
       PATH: [join(python, 'bin'), dirname(program), process.env.PATH].join(':'),
       ...{ HOME: directory, LANG: 'C.UTF-8', PYTHONPATH: directory, PYTHONWARNINGS: 'ignore' },
