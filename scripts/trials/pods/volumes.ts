@@ -97,30 +97,17 @@ export async function claims(kubectl: Kubectl): Promise<void> {
   await kubectl.say('rollout restart deploy/notes')
   const lines = () => kubectl.inside('deploy/notes', 'sort -u /data/pods | wc -l')
   await eventually('the next pod has the volume of the first', lines, /^2$/)
-  await assert.rejects(kubectl.say('scale deploy/notes --replicas=2'), /cannot share a volume/)
-  await lends(kubectl, pod('reader', { containers, volumes }))
-  await eventually('the claim is back, with what the other pod has written', lines, /^4$/)
+  await kubectl.say('scale deploy/notes --replicas=2')
+  await kubectl.say(`rollout status deploy/notes ${patience}`)
+  const nodes = () => kubectl.say('get pods -l app=notes -o jsonpath={.items[*].spec.nodeName}')
+  await eventually('both pods run on the node of the volume', nodes, /^(\S+) \1$/)
+  await kubectl.apply(pod('reader', { containers, volumes }))
+  const written = () => kubectl.inside('deploy/notes', 'cat /data/pods')
+  await eventually('another pod shares the volume', written, /^notes.*^reader$/ms)
+  await kubectl.say('delete pod reader')
   await kubectl.say('scale deploy/notes --replicas=0')
   await kubectl.say(`delete pvc notes ${patience}`)
   await kubectl.say('delete deploy/notes')
-}
-
-/** People look into a volume with another pod while its own is away. */
-async function lends(kubectl: Kubectl, reader: object): Promise<void> {
-  await assert.rejects(kubectl.apply(reader), /the Deployment notes uses the claim/)
-  await kubectl.say('scale deploy/notes --replicas=0')
-  await eventually('the claim is free', () => kubectl.apply(reader), /^$/)
-  await eventually(
-    'another pod has its files',
-    () => kubectl.inside('reader', 'wc -l </data/pods'),
-    /^3$/,
-  )
-  await assert.rejects(
-    kubectl.say('scale deploy/notes --replicas=1'),
-    /the Pod reader uses the claim/,
-  )
-  await kubectl.say('delete pod reader')
-  await kubectl.say('scale deploy/notes --replicas=1')
 }
 
 const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Mi' } } }
