@@ -38,7 +38,9 @@ export async function tryFailover(bed: ClientBed, library: string): Promise<void
     for (const { ended, said } of waiting) assert.equal(await ended, 0, said())
     for (const event of ['add added 1', 'update changed 2', 'delete deleted', 'add later 1'])
       await eventually(() => informer.said().includes(event), event)
-    assert.equal(informer.said().match(/^list$/gm)!.length, 1, 'the informer had to list again')
+    // A watch that has missed a deletion gets 410, so that the client finds the whole deleted object in its cache.
+    assert.equal(informer.said().match(/^list$/gm)!.length, 2, 'the informer lists once more')
+    assert.match(informer.said(), /^delete deleted 1$/m)
   } finally {
     for (const each of [informer, ...waiting]) each.stop()
     process.stdout.write(
