@@ -54,6 +54,7 @@ export class RecordKind<Ids extends readonly string[] = readonly string[], Body 
   /** What the keys begin with, up to the first id, and what they end with, after the last one. */
   readonly prefix: string
   readonly suffix: string
+  readonly #idCount: number
   readonly #moveTimes: (body: Body, moved: Moved) => Body
   /** A body is immutable, so it is checked once. In a simulator, many members share it. */
   readonly #read = new WeakMap<object, Body | undefined>()
@@ -69,6 +70,7 @@ export class RecordKind<Ids extends readonly string[] = readonly string[], Body 
     this.isJoined = options.isJoined ?? false
     this.prefix = pattern.slice(0, pattern.indexOf('<'))
     this.suffix = pattern.slice(pattern.lastIndexOf('>') + 1)
+    this.#idCount = pattern.split('<').length - 1
     this.#moveTimes = moveTimes
   }
 
@@ -93,9 +95,10 @@ export class RecordKind<Ids extends readonly string[] = readonly string[], Body 
     return key.startsWith(this.prefix) && key.endsWith(this.suffix)
   }
 
-  /** Returns the ids in a key of this kind. */
+  /** Returns the ids in a key of this kind. An id that a malformed key lacks is empty. */
   idsOf(key: string): Ids {
     const ids = key.slice(this.prefix.length, key.length - this.suffix.length).split('/')
+    while (ids.length < this.#idCount) ids.push('')
     return (key.includes('%') ? ids.map(unescaped) : ids) as readonly string[] as Ids
   }
 

@@ -20,6 +20,7 @@ import { slotsWithAddress } from '../../protocol/records/job/service.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { signRecord } from '../../protocol/replication/store/signature.ts'
 import { until } from '../../scripts/cluster/cluster.ts'
+import { samplesOf } from '../../scripts/fuzzing/schema-samples.ts'
 import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 import { toySeal } from '../../scripts/testbed/worlds/replicas.ts'
 import { gateOf } from './gate.ts'
@@ -61,14 +62,34 @@ class World extends Agents {
 
   lie(key: string, fields: object): void {
     const body = { ...(this.view.record(key)?.body as object), ...fields } as Value
+    this.send(key, body)
+    assert.equal(this.view.record(key)?.body, body)
+  }
+
+  send(key: string, body: Value): void {
     const dot = { author: 'b', counter: ++this.#counter }
     const record = { ...dot, key, body, stamp: stampAt(this.now + 1), replaces: null }
     const records = [signRecord(record, toySeal('b'))]
     const message = { type: 'replicate', id: 1, records } as const
     this.tell('a', { type: 'message-received', from: 'b', message })
-    assert.equal(this.view.record(key)?.body, body)
   }
 }
+
+const oddIds = ['', 'a', 'b', 'web', '__proto__', 'b/', '/b', 'a/x', 'b/x', 'b/x/y', 'a/x/y']
+for (const [name, kind] of Object.entries(kinds))
+  lies(`keys of the kind ${name} with missing or surplus ids do not stop a core`, () => {
+    const world = new World()
+    world.runWeb()
+    for (const body of [{}, ...samplesOf(kind.schema), null]) {
+      for (const id of oddIds) world.send(kind.prefix + id + kind.suffix, body as Value)
+      world.advance(500)
+      const { view } = world
+      assert.not.throws(() => [view.nodes(), view.jobs(), view.allocations(), view.volumes()])
+    }
+    world.submit('a', { id: 'later' })
+    world.advance(500)
+    assert.ok(world.view.job('later'))
+  })
 
 lies('an allocation of the job __proto__ gives no property to all objects', async () => {
   const world = new World()
