@@ -302,8 +302,11 @@ export class AllocationRunner implements Owner {
     if (this.hasEnded) return undefined
     if (this.isStopping) return earliest(...this.#tasks.moments())
     const proofAt = this.#proof.deadline(this.#spec, now)
-    if (this.#ports.isWaiting) return earliest(this.#ports.retryAt, proofAt)
     const heldUntil = now < this.#heldUntil ? this.#heldUntil : undefined
+    // Until then `advance` does nothing else, so an earlier deadline would stay due.
+    if (heldUntil !== undefined && this.#body.state === 'pending')
+      return earliest(heldUntil, proofAt)
+    if (this.#ports.isWaiting) return earliest(this.#ports.retryAt, proofAt)
     const moments = this.#tasks.moments()
     return earliest(proofAt, heldUntil, ...moments.map((at) => Math.max(at, heldUntil ?? at)))
   }

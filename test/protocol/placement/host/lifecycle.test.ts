@@ -222,6 +222,16 @@ lifecycle('what only the disk refused is tried again and is no failure', () => {
   assert.equal({ restarts, reason }, { restarts: 0, reason: null })
 })
 
+lifecycle('a refused port reservation waits for a full disk without a busy loop', () => {
+  const machine = machineWith({ type: 'batch', tasks: [task({ ports: [{ name: 'http' }] })] })
+  place(machine)
+  machine.canPersist = false
+  machine.failed(`reserve-ports ${id} http=?`, { code: 'not-durable' })
+  for (let i = 0; i < 3; i++) assert.equal(machine.toDeadline(), { afterMs: 1000, effects: [] })
+  machine.canPersist = true
+  assert.equal(machine.toDeadline().effects, [`reserve-ports ${id} http=?`])
+})
+
 lifecycle('after the disk has recovered the checks are watched again', () => {
   const machine = machineWith({
     tasks: [task({ checks: [{ type: 'command', command: ['true'] }] })],
