@@ -82,7 +82,11 @@ async function loseRack(site: Site): Promise<void> {
 
 async function loseMajority(site: Site): Promise<void> {
   site.destroy(4, 6)
-  await site.expect('ledger has stopped', 'starling why ledger', /waiting for a quorum|needs a quorum/)
+  await site.expect(
+    'ledger has stopped',
+    'starling why ledger',
+    /waiting for a quorum|needs a quorum/,
+  )
   await site.expect('web is whole on the last node', 'starling ps', runsOn('web', '1', 3))
   site.follow('disaster-recovery.md', 'Recover from loss of quorum')
   await site.expect('ledger runs again', 'starling ps', runsOn('ledger', '1'))
