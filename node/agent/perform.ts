@@ -293,7 +293,7 @@ export class Performer {
   #startTask(effect: StartTask, mayBegin?: Promise<void>): Promise<Event> {
     const { runtimes, checks } = this.#world
     const starting = effect.adopted
-      ? repeatAfterStart(runtimes, checks, effect)
+      ? repeatAfterStart(runtimes, checks, effect, (ref) => this.stopUnderWay(ref))
       : this.#launch(effect, mayBegin)
     return starting.catch((error) => {
       const ref = { allocation: effect.allocation, task: effect.task.name }
@@ -332,7 +332,9 @@ export class Performer {
         start = { ...start, ...added }
       }
       const guard = guardedUntil !== undefined && { guard: guards.guardFor(start, guardedUntil) }
-      const { pid, containerId, image } = await startTask(runtimes, { ...start, ...guard })
+      const { pid, containerId, image } = await startTask(runtimes, { ...start, ...guard }, (ref) =>
+        this.stopUnderWay(ref),
+      )
       const started = { id, allocation, task: start.task, pid, containerId }
       return { type: 'task-started', ...started, ...(image !== undefined && { image }) }
     } catch (error) {

@@ -6,7 +6,7 @@ import { durationMs } from '../../protocol/records/job/duration.ts'
 import type { TaskRole } from '../../protocol/records/job/role.ts'
 import { stopDelayMs } from '../../protocol/records/job/task.ts'
 import { specOf } from './instance-spec.ts'
-import { stopTask } from './runtime/hooks.ts'
+import { type StopUnderWay, stopTask } from './runtime/hooks.ts'
 import type { Runtime, TaskRef } from './runtime/runtime.ts'
 
 interface OwnTask {
@@ -59,7 +59,7 @@ function stopMsOf(tasks: readonly OwnTask[]): Millis {
 interface EndOptions {
   readonly onlyContainers?: boolean
   /** Such a stop is awaited, so that the task gets its hook and its signal only once. */
-  readonly stopUnderWay?: (ref: TaskRef) => Promise<unknown> | undefined
+  readonly stopUnderWay?: StopUnderWay
 }
 
 export type TaskToStop = Pick<OwnTask, 'ref' | 'graceMs' | 'role' | 'beforeStop'>
@@ -77,7 +77,7 @@ export function endTasks(
 export async function stopSidecarsLast(
   chosen: readonly TaskToStop[],
   runtimes: Pick<Runtime, 'start' | 'exec' | 'stop'>,
-  stopUnderWay?: EndOptions['stopUnderWay'],
+  stopUnderWay?: StopUnderWay,
 ): Promise<boolean> {
   const stop = ({ ref, graceMs, beforeStop }: TaskToStop) =>
     stopUnderWay?.(ref) ?? stopTask(runtimes, ref, graceMs, graceMs > 0 ? beforeStop : undefined)

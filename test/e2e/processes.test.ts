@@ -260,4 +260,26 @@ e2e('an afterStart command that fails during a stop leaves the task its grace', 
   assert.ok(existsSync(flushed!))
 })
 
+e2e(
+  'an afterStart command that fails during beforeStop does not signal the task early',
+  async () => {
+    const [up, draining, events] = ['waiting', 'draining', 'drain-events'].map((name) =>
+      join(cluster.directory, name),
+    )
+    const script = `trap 'echo signal >> ${events}; exit 0' TERM; touch ${up}; while :; do sleep 0.1; done`
+    const afterStart = ['sh', '-c', `until [ -e ${draining} ]; do sleep 0.1; done; exit 1`]
+    const beforeStop = ['sh', '-c', `touch ${draining}; sleep 2; echo drained >> ${events}`]
+    await submit(agent(0), {
+      id: 'draining',
+      constraints: [{ attribute: 'node.name', operator: '=', value: 'n1' }],
+      tasks: [task(script, { afterStart, beforeStop, stopGrace: '1m' })],
+    })
+    await until(() => existsSync(up!), 'it runs', boundMs)
+    await agent(0).request('DELETE', '/v1/jobs/draining')
+    const hasEnded = async () => (await allocationsOf(agent(0), 'draining'))[0].state === 'complete'
+    await until(hasEnded, 'it has ended', boundMs)
+    assert.is(readOrEmpty(events!), 'drained\nsignal\n')
+  },
+)
+
 e2e.run()

@@ -19,6 +19,7 @@ import {
 import { hiddenNamesOf } from './secret-variables.ts'
 
 type Runtimes = Pick<Runtime, 'start' | 'exec' | 'stop'>
+export type StopUnderWay = (ref: TaskRef) => Promise<unknown> | undefined
 
 /** Such a command often waits until a database is up. */
 const afterStartMs = 5 * 60_000
@@ -27,10 +28,14 @@ const handoffMs = 5 * 60_000
 const lastGraceMs = 2000
 
 /** If `afterStart` fails, the task is stopped, and this rejects with a RuntimeFailure. */
-export async function startTask(runtimes: Runtimes, task: TaskStart): Promise<TaskStarted> {
+export async function startTask(
+  runtimes: Runtimes,
+  task: TaskStart,
+  stopUnderWay: StopUnderWay,
+): Promise<TaskStarted> {
   const started = await runtimes.start(task)
   if (task.spec.afterStart !== undefined)
-    await runAfterStart(runtimes, task, task.spec, async (line) => line)
+    await runAfterStart(runtimes, task, task.spec, stopUnderWay, async (line) => line)
   return started
 }
 
@@ -39,11 +44,12 @@ export async function repeatAfterStart(
   runtimes: Runtimes,
   checks: Pick<CheckMonitor, 'shown'>,
   { id, allocation, task, adopted }: StartTask,
+  stopUnderWay: StopUnderWay,
 ): Promise<Event> {
   const ref = { allocation, task: task.name }
   const secretVariables = hiddenNamesOf(task)
   await killTagged(afterStartTag(ref))
-  await runAfterStart(runtimes, ref, task, (output) =>
+  await runAfterStart(runtimes, ref, task, stopUnderWay, (output) =>
     checks.shown({ ref, secretVariables }, { passing: false, output }),
   )
   return { type: 'task-started', id, ...ref, ...adopted! }
@@ -53,6 +59,7 @@ async function runAfterStart(
   runtimes: Runtimes,
   ref: TaskRef,
   { afterStart, stopGrace }: Pick<TaskSpec, 'afterStart' | 'stopGrace'>,
+  stopUnderWay: StopUnderWay,
   withoutSecrets: (line: string) => Promise<string>,
 ): Promise<void> {
   const { exitCode, output } = await runtimes
@@ -60,8 +67,8 @@ async function runAfterStart(
     .catch((error: Error) => ({ exitCode: null, output: error.message }))
   if (exitCode === 0) return
   const line = await withoutSecrets(output.trim().split('\n').at(-1)!)
-  // The command may have failed because the task is stopping. A shorter grace would cut that stop short.
-  await runtimes.stop(ref, durationMs(stopGrace))
+  // The command may have failed because the task is stopping. That stop keeps its delay, its hook and its grace.
+  await (stopUnderWay(ref) ?? runtimes.stop(ref, durationMs(stopGrace)))
   throw new RuntimeFailure('start-failed', `afterStart command failed: ${line || exitCode}`, true)
 }
 
