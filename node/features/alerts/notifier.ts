@@ -8,7 +8,7 @@ import type { Backend } from '../../api/backend.ts'
 import type { Timers } from '../../base/controller/timers.ts'
 import type { DeletionGate } from '../deletions/gate.ts'
 import type { Finding } from '../doctor/rules/facts.ts'
-import { type OpenAlert, OpenAlerts } from './open-alerts.ts'
+import { type Alert, type OpenAlert, OpenAlerts } from './open-alerts.ts'
 import { keyOf, type Problems } from './problems.ts'
 import type { Receiver, Receivers } from './receivers.ts'
 
@@ -183,7 +183,7 @@ export class Notifier {
   }
 }
 
-function findingsOf(alerts: readonly OpenAlert[]): Finding[] {
+function findingsOf(alerts: readonly Alert[]): Finding[] {
   return alerts.map(({ finding }) => finding)
 }
 

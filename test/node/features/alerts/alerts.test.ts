@@ -149,6 +149,27 @@ test('the alerts of both sides of a network partition end', async () => {
   await expect(...keys.map((key) => `-${key}`))
 })
 
+test('the late record of an old end does not lose the end of a new alert', async () => {
+  const { world, expect } = await cluster()
+  const [late, other] = [owner, second].map((id) => new OpenAlerts(world.node(id).backend))
+  const finding = { cause: 'backup-stale', severity: 'warning', say: 'Old.', todo: 'Look.' }
+  const alert = { receiver: 'chat', finding, isSent: true }
+  const settle = async (write: Promise<void>) => {
+    world.spawn(write)
+    await world.advance(2000)
+  }
+  await settle(late.write([alert]))
+  world.agents.fillDisk(owner, true)
+  await settle(late.write([], late.all()))
+  await settle(other.write([], other.all()))
+  await settle(other.write([alert]))
+  world.agents.fillDisk(owner, false)
+  await world.advance(10_000)
+  await settle(late.write([]))
+  await expect('-backup-stale')
+  assert.equal(other.all(), [])
+})
+
 test('open alerts are dropped with their receiver, but not by a node that lacks it', async () => {
   const { world, alerts } = await cluster()
   const [behind, current] = ['n1', 'n2'].map((id) => world.node(id).backend)
