@@ -6,7 +6,14 @@ import { named } from '../../../base/named.ts'
 import { absence, type Quorum } from '../../../features/deletions/catch-up.ts'
 import { definitionsPlural } from '../custom/catalog.ts'
 import { cleanupFinalizer, definitions } from '../custom/definitions.ts'
-import { dependentsOf, isNote, planDeletion, planWrite, writtenPartOf } from '../kinds/deletion.ts'
+import {
+  dependentsOf,
+  isNote,
+  noteRemoval,
+  planDeletion,
+  planWrite,
+  writtenPartOf,
+} from '../kinds/deletion.ts'
 import { contentFinalizer, hasContentWith } from '../kinds/namespaces.ts'
 import type { Held, Resource } from '../kinds/resource.ts'
 import { isBound } from '../kinds/stored-only.ts'
@@ -24,7 +31,6 @@ import {
   fateOf,
   foregroundFinalizer,
   jobOfOwner,
-  noteFate,
   type OwnerReference,
   orphanFinalizer,
   ownersOf,
@@ -190,28 +196,29 @@ function verdictByDefinition(state: State, stored: Stored, served?: Subject): Ve
   return unservedDeletion(state, stored, causes)
 }
 
-/** A definition can lose to a concurrent write of its name. Its objects stay, unless their owners are deleted. */
+/** A definition can lose a conflict. Its objects stay, unless they or their owners are deleted. */
 function verdictWithoutDefinition(state: State, stored: Stored): Verdict {
   const name = parseDocumentName(stored.name)!.plural
   if (state.documents.has(documentOf(definitionsPlural, { namespace: '', name }))) return nothing
-  const owners = ownersOf(stored.content().object)
+  const { object } = stored.content()
+  if (object.metadata.deletionTimestamp) return unservedDeletion(state, stored)
+  const owners = ownersOf(object)
   const standings = owners.map((owner) => standingOf({ state, stored }, owner))
   const isOwnerless = standings.every((each) => each === 'deleted' || each === 'waiting')
   if (owners.length > 0 && isOwnerless) return unservedDeletion(state, stored, owners)
   return { isWaiting: standings.includes('leaving') }
 }
 
-/** No API serves the object, so nobody could remove its finalizers. */
+/** No API serves the object, so nobody could remove its finalizers. Without `causes`, a client has deleted it. */
 function unservedDeletion(
   state: State,
   stored: Stored,
-  causes: readonly OwnerReference[],
+  causes?: readonly OwnerReference[],
 ): Verdict {
   const { object } = stored.content()
-  const plan = () => ({
-    documents: [...state.put(stored.name, null), noteFate(object.metadata.uid, 'deleted')],
-  })
-  return { action: { stored, reason: reasonOf(causes), quorum: 'all-but-one', causes, plan } }
+  const plan = () => ({ documents: [...state.put(stored.name, null), noteRemoval(object)] })
+  const reason = causes ? reasonOf(causes) : 'it was terminating, and its definition is gone'
+  return { action: { stored, reason, quorum: 'all-but-one', ...(causes && { causes }), plan } }
 }
 
 function verdictByOwners(subject: Subject): Verdict {

@@ -1,4 +1,5 @@
 /** Plans the deletion of an object of any kind: finalizers, and what becomes of its dependents. */
+import type { DocumentChange } from '../../../../protocol/contract/request.ts'
 import { belongsToJob } from '../../../../protocol/records/document.ts'
 import { builtInKind } from '../objects/groups.ts'
 import { type KubeObject, timeAt, withMetadata, without } from '../objects/object.ts'
@@ -79,10 +80,14 @@ function addedFinalizers(state: State, resource: Resource, held: Held, how: Dele
 export function planRemoval(state: State, resource: Resource, held: Held, how: Deletion): Plan {
   const plan = resource.remove!(state, held, how)
   if (builtInKind(resource) === 'Event') return plan
-  const { uid, annotations } = held.object.metadata
-  const isOrphaning = how.isOrphaning || annotations?.[orphaningAnnotation] !== undefined
-  const note = noteFate(uid, isOrphaning ? 'orphaned' : 'deleted')
+  const note = noteRemoval(held.object, how.isOrphaning)
   return { ...plan, documents: [...(plan.documents ?? []), note] }
+}
+
+/** The note tells the dependents whether to follow the object. */
+export function noteRemoval({ metadata }: KubeObject, isOrphaning = false): DocumentChange {
+  const wasOrphaning = metadata.annotations?.[orphaningAnnotation] !== undefined
+  return noteFate(metadata.uid, isOrphaning || wasOrphaning ? 'orphaned' : 'deleted')
 }
 
 /** Plans a write. One that takes away the last finalizer of a deleted object removes it. */

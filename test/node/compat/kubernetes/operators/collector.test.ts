@@ -327,6 +327,28 @@ test(
   }),
 )
 
+test(
+  'a terminating object whose definition lost a conflict goes, with the policy of its deletion',
+  withAgents(3, async ([one, , three], cluster) => {
+    cutOff(cluster, 'n3')
+    await one.ok('POST', crds, definition())
+    for (const propagationPolicy of ['Foreground', 'Orphan']) {
+      const name = propagationPolicy.toLowerCase()
+      const finalizers = ['example.com/cleanup']
+      const owner = await one.ok('POST', widgets, widget(name, {}, { finalizers }))
+      await configMap(one, name, ownedBy(owner))
+      await one.ok('DELETE', `${widgets}/${name}`, { propagationPolicy })
+    }
+    await three.ok('POST', crds, definition())
+    await three.ok('DELETE', `${crds}/widgets.example.com`)
+    heal(cluster)
+    await one.collect()
+    assert.equal([await one.names(crds), await one.names(configMaps)], [[], ['orphan']])
+    await one.ok('POST', crds, definition())
+    assert.equal(await one.names(widgets), [])
+  }),
+)
+
 for (const path of [crds, '/api/v1/namespaces'])
   test(
     `a collected namespace that gets a new owner in ${path} on the other side gets its contents back`,
