@@ -32,6 +32,7 @@ export const podsForStreams = [
   pod('again', shell(crashing)),
   pod('terminal', { ...shell('echo begun; exec sh'), stdin: true, tty: true }),
   'kubectl exec far -- sh -c "head -c 3000000 /dev/urandom > /www/large"',
+  'until kubectl logs again | grep -q run2; do sleep 1; done',
 ].join('\n')
 
 const forwarding = (ports: string, script: string) =>
@@ -47,7 +48,7 @@ export const kubectlCases: readonly Case[] = [
   ['logs --tail --timestamps', 'kubectl logs again --tail=1 --timestamps --since=1h', /^\S+T\S+\.\d{9}Z \w+\n$/],
   ['logs --limit-bytes', 'kubectl logs terminal --limit-bytes=3 -f', /^beg$/],
   ['logs --previous, of a container that has none of the files of the last',
-    'until kubectl logs again | grep -q run2; do sleep 1; done; kubectl logs again; kubectl logs -p again',
+    'kubectl logs again; kubectl logs -p again',
     /^run2\nrun1\n$/],
   ['exec', 'kubectl exec far -- sh -c "echo out; echo err >&2; cat; exit 7" 2>err || echo $?; cat err', /^out\n7\nerr/],
   ['exec -i', 'head -c 3000000 /dev/zero | kubectl exec -i far -- wc -c', /^3000000$/m],
