@@ -87,7 +87,7 @@ export class Frameworks {
   subscribing(view: ClusterView, asked: Subscription): { holder: Holder; command: Command } {
     const [now, before] = [view.time(), frameworkOf(view, asked.key)]
     const since = Math.max(now, (before?.stream.since ?? 0) + 1)
-    const stream = { member: view.self, id: asked.stream, since }
+    const stream = { member: view.self, id: asked.stream, since, follows: before?.stream.id }
     const framework = { ...asked, stream, registeredAt: before?.registeredAt ?? now }
     const used = { documents: isUsed(view) ? [] : [put(usedName, {})], steps: [] }
     const holder = new Holder(framework, before !== undefined && before.stream.member !== view.self)

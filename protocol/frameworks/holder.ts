@@ -45,6 +45,9 @@ interface Asked extends Pick<Task, 'id' | 'kill'> {
   readonly member?: MemberId | undefined
 }
 
+/** A contested stream gets only heartbeats. */
+type Standing = 'current' | 'contested' | 'ended'
+
 export class Holder {
   /** This is what the framework's document should say. */
   framework: Framework
@@ -64,6 +67,7 @@ export class Holder {
   readonly #met = new Set<MemberId>()
   /** Until this time the holder may lack what an earlier one has written. It is undefined once it has caught up. */
   #behindUntil: Millis | undefined
+  #contestedSince: Millis | undefined
   closedAt: Millis | undefined
 
   constructor(framework: Framework, mayBeBehind: boolean) {
@@ -133,7 +137,8 @@ export class Holder {
     const live = tasks.filter(({ completedAt }) => completedAt === undefined)
     const changes = this.#updates.changes(view, live)
     const written = frameworkOf(view, this.framework.key)
-    if (this.closedAt !== undefined || written === undefined || this.#endOf(written)) return changes
+    if (this.closedAt !== undefined || written === undefined || this.#isDisplaced(written))
+      return changes
     changes.push(...this.executors.changes(), ...this.#operations.changes)
     // Somebody has written of an earlier stream, or has taken this one for dead.
     if (written.stream.id !== this.framework.stream.id || written.disconnectedAt !== undefined)
@@ -151,15 +156,20 @@ export class Holder {
     this.#learn(tasks)
     if (this.closedAt !== undefined) return []
     const written = frameworkOf(view, this.framework.key)
-    if (written !== undefined) this.#overtake(written, now)
-    const message = written && this.#endOf(written)
-    if (message !== undefined) return [{ type: 'error', message }]
+    const isDisplaced = written !== undefined && this.#isDisplaced(written)
+    const standing = isDisplaced ? this.#contest(written, presence, now) : 'current'
+    if (standing === 'current') this.#contestedSince = undefined
+    if (standing === 'ended') {
+      const isRemoved = written?.removedAt !== undefined
+      const message = isRemoved ? 'Framework has been removed' : 'Framework failed over'
+      return [{ type: 'error', message }]
+    }
     const events: StreamEvent[] = []
     if (now >= this.#heartbeatAt) {
       this.#heartbeatAt = now + frameworkTimes.heartbeatMs
       events.push({ type: 'heartbeat' })
     }
-    if (!this.#hasCaughtUp(view)) return events
+    if (standing === 'contested' || !this.#hasCaughtUp(view)) return events
     const live = [...tasks.filter(({ completedAt }) => completedAt === undefined), ...this.staged]
     // A holder that has just met the others again may not have heard yet that it is replaced.
     for (const task of presence.isSure ? tasks : [])
@@ -198,22 +208,30 @@ export class Holder {
     return (isOwn(task) - isOwn(other) || task.launchedAt - other.launchedAt) > 0
   }
 
-  /**
-   * A stream that seems to begin in the future was there before this one, and this member's clock is behind. It has
-   * heard of that stream only after its own subscription.
-   */
-  #overtake({ stream }: Framework, now: Millis): void {
+  /** Whether the written framework has been removed, or has a stream with a later time. */
+  #isDisplaced({ removedAt, stream }: Framework): boolean {
+    if (removedAt !== undefined) return true
     const own = this.framework.stream
-    const isNew = now < own.since + frameworkTimes.catchUpMs && own.since <= now
-    if (isNew && stream.id !== own.id && stream.since > now + frameworkTimes.catchUpMs)
-      this.framework = { ...this.framework, stream: { ...own, since: stream.since + 1 } }
+    return stream.since > own.since || (stream.since === own.since && stream.id > own.id)
   }
 
-  #endOf({ removedAt, stream }: Framework): string | undefined {
-    if (removedAt !== undefined) return 'Framework has been removed'
+  /**
+   * The time alone cannot order two streams that began without knowing of each other, because a clock may be wrong. So
+   * the other one wins only if it is still open after its keeper has had time to record its end.
+   */
+  #contest(written: Framework, presence: Presence, now: Millis): Standing {
+    const { stream, removedAt, disconnectedAt } = written
     const own = this.framework.stream
-    const isNewer = stream.since > own.since || (stream.since === own.since && stream.id > own.id)
-    return isNewer ? 'Framework failed over' : undefined
+    if (removedAt !== undefined || stream.follows === own.id) return 'ended'
+    // A stream from the future that arrives just after the subscription was there before. This clock is behind.
+    const isNew = own.since <= now && now < own.since + frameworkTimes.catchUpMs
+    if (disconnectedAt !== undefined || (isNew && stream.since > now + frameworkTimes.catchUpMs)) {
+      const overtaking = { ...own, since: stream.since + 1, follows: stream.id }
+      this.framework = { ...this.framework, stream: overtaking }
+      return 'current'
+    }
+    if (this.#contestedSince === undefined || !presence.isSure) this.#contestedSince = now
+    return now < this.#contestedSince + frameworkTimes.contestMs ? 'contested' : 'ended'
   }
 
   #hasCaughtUp(view: ClusterView): boolean {

@@ -50,6 +50,8 @@ export const frameworkTimes = {
   cutOffMs: 600_000,
   /** A member that has just started, stood still or met the others again decides nothing for so long. */
   doubtMs: 10_000,
+  /** The end of a stream is recorded within this time: its member is found down, and a keeper waits for `doubtMs`. */
+  contestMs: 20_000,
   /** Looks that are further apart show that the agent has stood still. */
   stallMs: 5000,
   /** Some frameworks reconcile at each update, so an answer at once would make a loop without a pause. */

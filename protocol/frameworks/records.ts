@@ -28,7 +28,13 @@ export interface Framework {
   /** Its FrameworkInfo, with the id. Only the door reads it. */
   readonly info: object
   /** The newest subscription. */
-  readonly stream: { readonly member: MemberId; readonly id: string; readonly since: Millis }
+  readonly stream: {
+    readonly member: MemberId
+    readonly id: string
+    readonly since: Millis
+    /** The stream that it has knowingly replaced. */
+    readonly follows?: string | undefined
+  }
   readonly registeredAt: Millis
   /** When that stream has ended. If its holder has died with it, this is written some seconds later. */
   readonly disconnectedAt?: Millis | undefined

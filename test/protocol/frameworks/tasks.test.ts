@@ -227,6 +227,40 @@ tasks(
   },
 )
 
+/** The streams at a and c begin on two sides of a network partition. The one at c has the later time. */
+function concurrentStreams() {
+  const cluster = new Cluster()
+  cluster.agents.network.partition(['a'], ['b', 'c'])
+  cluster.advance(20_000)
+  const earlier = cluster.subscribe('a')
+  cluster.advance(2000)
+  return { cluster, earlier, later: cluster.subscribe('c') }
+}
+
+tasks('of two concurrent streams, the later one stays', () => {
+  const { cluster, earlier, later } = concurrentStreams()
+  cluster.agents.network.healAll()
+  cluster.advance(60_000)
+  assert.equal(earlier.take('error'), [{ type: 'error', message: 'Framework failed over' }])
+  assert.equal(later.take('error'), [])
+  assert.is(cluster.framework()!.stream.member, 'c')
+})
+
+// A wrong clock can make the only stream of a framework look like the earlier one.
+for (const restarts of [true, false])
+  tasks(`a concurrent stream that has died ends no other (restarts: ${restarts})`, () => {
+    const { cluster, earlier } = concurrentStreams()
+    cluster.agents.kill('c')
+    if (restarts) cluster.start('c')
+    cluster.agents.network.healAll()
+    cluster.advance(60_000)
+    assert.equal(earlier.take('error'), [])
+    assert.is(cluster.framework('b')!.stream.member, 'a')
+    earlier.launch('one', 'b')
+    cluster.advance(3000)
+    assert.equal(earlier.updates(), ['one STARTING', 'one RUNNING'])
+  })
+
 tasks('a document under a name that is not its own is not changed without end', () => {
   const cluster = new Cluster({}, ['a'])
   const { framework } = cluster.subscribe('a').holder
