@@ -46,7 +46,7 @@ interface Asked extends Pick<Task, 'id' | 'kill'> {
 }
 
 /** A contested stream gets only heartbeats. */
-type Standing = 'current' | 'contested' | 'ended'
+type Standing = 'current' | 'contested' | 'replaced' | 'removed'
 
 export class Holder {
   /** This is what the framework's document should say. */
@@ -137,7 +137,11 @@ export class Holder {
     const live = tasks.filter(({ completedAt }) => completedAt === undefined)
     const changes = this.#updates.changes(view, live)
     const written = frameworkOf(view, this.framework.key)
-    if (this.closedAt !== undefined || written === undefined || this.#isDisplaced(written))
+    if (
+      this.closedAt !== undefined ||
+      written === undefined ||
+      this.#standingIn(written) !== 'current'
+    )
       return changes
     changes.push(...this.executors.changes(), ...this.#operations.changes)
     // Somebody has written of an earlier stream, or has taken this one for dead.
@@ -156,14 +160,10 @@ export class Holder {
     this.#learn(tasks)
     if (this.closedAt !== undefined) return []
     const written = frameworkOf(view, this.framework.key)
-    const isDisplaced = written !== undefined && this.#isDisplaced(written)
-    const standing = isDisplaced ? this.#contest(written, presence, now) : 'current'
-    if (standing === 'current') this.#contestedSince = undefined
-    if (standing === 'ended') {
-      const isRemoved = written?.removedAt !== undefined
-      const message = isRemoved ? 'Framework has been removed' : 'Framework failed over'
-      return [{ type: 'error', message }]
-    }
+    if (written !== undefined) this.#overtake(written, now)
+    const standing = written === undefined ? 'current' : this.#standingIn(written)
+    const message = this.#endOf(standing, presence, now)
+    if (message !== undefined) return [{ type: 'error', message }]
     const events: StreamEvent[] = []
     if (now >= this.#heartbeatAt) {
       this.#heartbeatAt = now + frameworkTimes.heartbeatMs
@@ -208,30 +208,37 @@ export class Holder {
     return (isOwn(task) - isOwn(other) || task.launchedAt - other.launchedAt) > 0
   }
 
-  /** Whether the written framework has been removed, or has a stream with a later time. */
-  #isDisplaced({ removedAt, stream }: Framework): boolean {
-    if (removedAt !== undefined) return true
+  /**
+   * A stream that seems to begin in the future was there before this one, and this member's clock is behind. It has
+   * heard of that stream only after its own subscription.
+   */
+  #overtake({ stream }: Framework, now: Millis): void {
     const own = this.framework.stream
-    return stream.since > own.since || (stream.since === own.since && stream.id > own.id)
+    if (stream.id === own.id || stream.follows === own.id) return
+    const isNew = now < own.since + frameworkTimes.catchUpMs && own.since <= now
+    if (isNew && stream.since > now + frameworkTimes.catchUpMs)
+      this.framework = { ...this.framework, stream: { ...own, since: stream.since + 1 } }
   }
 
   /**
    * The time alone cannot order two streams that began without knowing of each other, because a clock may be wrong. So
-   * the other one wins only if it is still open after its keeper has had time to record its end.
+   * the later one displaces this one only while it is open. If it was wrongly taken for dead, it writes itself back.
    */
-  #contest(written: Framework, presence: Presence, now: Millis): Standing {
-    const { stream, removedAt, disconnectedAt } = written
+  #standingIn({ removedAt, disconnectedAt, stream }: Framework): Standing {
+    if (removedAt !== undefined) return 'removed'
     const own = this.framework.stream
-    if (removedAt !== undefined || stream.follows === own.id) return 'ended'
-    // A stream from the future that arrives just after the subscription was there before. This clock is behind.
-    const isNew = own.since <= now && now < own.since + frameworkTimes.catchUpMs
-    if (disconnectedAt !== undefined || (isNew && stream.since > now + frameworkTimes.catchUpMs)) {
-      const overtaking = { ...own, since: stream.since + 1, follows: stream.id }
-      this.framework = { ...this.framework, stream: overtaking }
-      return 'current'
-    }
-    if (this.#contestedSince === undefined || !presence.isSure) this.#contestedSince = now
-    return now < this.#contestedSince + frameworkTimes.contestMs ? 'contested' : 'ended'
+    const isLater = stream.since > own.since || (stream.since === own.since && stream.id > own.id)
+    if (isLater && stream.follows === own.id) return 'replaced'
+    return isLater && disconnectedAt === undefined ? 'contested' : 'current'
+  }
+
+  /** A contest is lost once the other stream's keeper has had time to record an end, and has recorded none. */
+  #endOf(standing: Standing, presence: Presence, now: Millis): string | undefined {
+    const isCounting = standing === 'contested' && presence.isSure
+    this.#contestedSince = isCounting ? (this.#contestedSince ?? now) : undefined
+    if (standing === 'removed') return 'Framework has been removed'
+    const isLost = now >= (this.#contestedSince ?? Infinity) + frameworkTimes.contestMs
+    return standing === 'replaced' || isLost ? 'Framework failed over' : undefined
   }
 
   #hasCaughtUp(view: ClusterView): boolean {

@@ -246,6 +246,18 @@ tasks('of two concurrent streams, the later one stays', () => {
   assert.is(cluster.framework()!.stream.member, 'c')
 })
 
+tasks('the later of two concurrent streams stays, although it was taken for dead', () => {
+  const { cluster, earlier, later } = concurrentStreams()
+  cluster.agents.network.healAll()
+  cluster.agents.network.partition(['a', 'b'], ['c'])
+  cluster.advance(60_000)
+  assert.equal(earlier.take('error'), [])
+  cluster.agents.network.healAll()
+  cluster.advance(60_000)
+  assert.equal([earlier.take('error').length, later.take('error').length], [1, 0])
+  assert.is(cluster.framework()!.stream.member, 'c')
+})
+
 // A wrong clock can make the only stream of a framework look like the earlier one.
 for (const restarts of [true, false])
   tasks(`a concurrent stream that has died ends no other (restarts: ${restarts})`, () => {
