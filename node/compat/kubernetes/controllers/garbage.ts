@@ -216,7 +216,8 @@ function unservedDeletion(
   causes?: readonly OwnerReference[],
 ): Verdict {
   const { object } = stored.content()
-  const plan = () => ({ documents: [...state.put(stored.name, null), noteRemoval(object)] })
+  const note = noteRemoval(object, object.metadata.finalizers?.includes(orphanFinalizer))
+  const plan = () => ({ documents: [...state.put(stored.name, null), note] })
   const reason = causes ? reasonOf(causes) : 'it was terminating, and its definition is gone'
   return { action: { stored, reason, quorum: 'all-but-one', ...(causes && { causes }), plan } }
 }

@@ -349,6 +349,21 @@ test(
   }),
 )
 
+test(
+  'an object with the finalizer orphan keeps its dependents when it follows its definition late',
+  withAgents(3, async ([one, , three], cluster) => {
+    await one.ok('POST', crds, definition())
+    heal(cluster)
+    cutOff(cluster, 'n3')
+    const owner = await three.ok('POST', widgets, widget('a', {}, { finalizers: ['orphan'] }))
+    await configMap(three, 'kept', ownedBy(owner))
+    await one.ok('DELETE', `${crds}/widgets.example.com`)
+    heal(cluster)
+    await one.collect()
+    assert.equal(await one.names(configMaps), ['kept'])
+  }),
+)
+
 for (const path of [crds, '/api/v1/namespaces'])
   test(
     `a collected namespace that gets a new owner in ${path} on the other side gets its contents back`,
