@@ -2,6 +2,7 @@
  * All that one member does for frameworks. Like the core, it does no IO: the door and the simulator call `look` often,
  * send its events, and write its commands. It reads the core's view, and changes the cluster only as a client would.
  */
+
 import type { Millis } from '../base/id.ts'
 import type { Command } from '../contract/request.ts'
 import type { ClusterView } from '../contract/view.ts'
@@ -34,6 +35,7 @@ import {
 import { Reporter } from './reporter.ts'
 import { givingUp, type Reservation, reservationsIn } from './reservations.ts'
 import { Rooms, unplaced } from './room.ts'
+import { streamAfter } from './streams.ts'
 
 export interface Outcome {
   readonly events: readonly (readonly [Holder, StreamEvent])[]
@@ -86,8 +88,7 @@ export class Frameworks {
   /** The stream begins, with `hold`, once the command has succeeded. The newest stream wins, so the time has to be known. */
   subscribing(view: ClusterView, asked: Subscription): { holder: Holder; command: Command } {
     const [now, before] = [view.time(), frameworkOf(view, asked.key)]
-    const since = Math.max(now, (before?.stream.since ?? 0) + 1)
-    const stream = { member: view.self, id: asked.stream, since, follows: before?.stream.id }
+    const stream = streamAfter(before?.stream, { member: view.self, id: asked.stream }, now)
     const framework = { ...asked, stream, registeredAt: before?.registeredAt ?? now }
     const used = { documents: isUsed(view) ? [] : [put(usedName, {})], steps: [] }
     const holder = new Holder(framework, before !== undefined && before.stream.member !== view.self)

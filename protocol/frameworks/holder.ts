@@ -1,4 +1,5 @@
 /** The member that holds the stream of a framework: what it sends, and what it makes of the framework's calls. */
+
 import type { MemberId, Millis } from '../base/id.ts'
 import type { ClusterView } from '../contract/view.ts'
 import type { Change } from './changes.ts'
@@ -18,6 +19,7 @@ import {
   taskName,
 } from './records.ts'
 import type { Rooms } from './room.ts'
+import { isLater, isUnawareOf } from './streams.ts'
 import { byMaster, patienceOf, type Update, Updates } from './updates.ts'
 
 export type StreamEvent =
@@ -162,7 +164,7 @@ export class Holder {
     const written = frameworkOf(view, this.framework.key)
     if (written !== undefined) this.#overtake(written, now)
     const standing = written === undefined ? 'current' : this.#standingIn(written)
-    const message = this.#endOf(standing, presence, now)
+    const message = this.#endOf(standing, now)
     if (message !== undefined) return [{ type: 'error', message }]
     const events: StreamEvent[] = []
     if (now >= this.#heartbeatAt) {
@@ -214,9 +216,8 @@ export class Holder {
    */
   #overtake({ stream }: Framework, now: Millis): void {
     const own = this.framework.stream
-    if (stream.id === own.id || stream.follows === own.id) return
     const isNew = now < own.since + frameworkTimes.catchUpMs && own.since <= now
-    if (isNew && stream.since > now + frameworkTimes.catchUpMs)
+    if (isNew && stream.id !== own.id && stream.since > now + frameworkTimes.catchUpMs)
       this.framework = { ...this.framework, stream: { ...own, since: stream.since + 1 } }
   }
 
@@ -227,15 +228,14 @@ export class Holder {
   #standingIn({ removedAt, disconnectedAt, stream }: Framework): Standing {
     if (removedAt !== undefined) return 'removed'
     const own = this.framework.stream
-    const isLater = stream.since > own.since || (stream.since === own.since && stream.id > own.id)
-    if (isLater && stream.follows === own.id) return 'replaced'
-    return isLater && disconnectedAt === undefined ? 'contested' : 'current'
+    if (!isLater(stream, own)) return 'current'
+    if (!isUnawareOf(stream, own)) return 'replaced'
+    return disconnectedAt === undefined ? 'contested' : 'current'
   }
 
   /** A contest is lost once the other stream's keeper has had time to record an end, and has recorded none. */
-  #endOf(standing: Standing, presence: Presence, now: Millis): string | undefined {
-    const isCounting = standing === 'contested' && presence.isSure
-    this.#contestedSince = isCounting ? (this.#contestedSince ?? now) : undefined
+  #endOf(standing: Standing, now: Millis): string | undefined {
+    this.#contestedSince = standing === 'contested' ? (this.#contestedSince ?? now) : undefined
     if (standing === 'removed') return 'Framework has been removed'
     const isLost = now >= (this.#contestedSince ?? Infinity) + frameworkTimes.contestMs
     return standing === 'replaced' || isLost ? 'Framework failed over' : undefined

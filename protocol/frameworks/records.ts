@@ -3,6 +3,7 @@
  * task has two, so that each has one writer: the holder of the framework's stream writes the task, and the task's
  * member writes its report.
  */
+
 import type { JobId, MemberId, Millis } from '../base/id.ts'
 import { remembered } from '../base/remembered.ts'
 import type { DocumentChange } from '../contract/request.ts'
@@ -13,6 +14,7 @@ import { kinds } from '../records/kinds.ts'
 import type { Lot } from './room.ts'
 import { contentOf } from './shapes.ts'
 import type { Status } from './status.ts'
+import type { Stream } from './streams.ts'
 
 export interface Framework {
   /** The id may be any text, so names of documents have its fingerprint. */
@@ -28,13 +30,7 @@ export interface Framework {
   /** Its FrameworkInfo, with the id. Only the door reads it. */
   readonly info: object
   /** The newest subscription. */
-  readonly stream: {
-    readonly member: MemberId
-    readonly id: string
-    readonly since: Millis
-    /** The stream that it has knowingly replaced. */
-    readonly follows?: string | undefined
-  }
+  readonly stream: Stream
   readonly registeredAt: Millis
   /** When that stream has ended. If its holder has died with it, this is written some seconds later. */
   readonly disconnectedAt?: Millis | undefined

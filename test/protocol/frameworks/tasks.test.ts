@@ -258,6 +258,35 @@ tasks('the later of two concurrent streams stays, although it was taken for dead
   assert.is(cluster.framework()!.stream.member, 'c')
 })
 
+tasks(
+  'a contested stream ends also without a quorum, so that its scheduler subscribes again',
+  () => {
+    const cluster = new Cluster({}, ['a', 'b'])
+    cluster.agents.network.partition(['a'], ['b'])
+    cluster.advance(20_000)
+    const earlier = cluster.subscribe('a')
+    cluster.advance(2000)
+    cluster.subscribe('b')
+    cluster.agents.network.healAll()
+    while (cluster.framework()!.stream.member === 'a') cluster.advance(250)
+    cluster.agents.kill('b')
+    cluster.advance(frameworkTimes.contestMs + 1000)
+    assert.is(earlier.take('error').length, 1)
+  },
+)
+
+for (const count of [2, 12])
+  tasks(`a stream that was replaced ${count} times ends at once, although no other is open`, () => {
+    const { cluster, client } = running()
+    cluster.agents.network.partition(['a'], ['b', 'c'])
+    cluster.advance(20_000)
+    for (let i = 0; i < count; i++) cluster.subscribe('c').close()
+    cluster.advance(3000)
+    cluster.agents.network.healAll()
+    while (cluster.framework()!.stream.member === 'a') cluster.advance(250)
+    assert.equal(client.take('error'), [{ type: 'error', message: 'Framework failed over' }])
+  })
+
 // A wrong clock can make the only stream of a framework look like the earlier one.
 for (const restarts of [true, false])
   tasks(`a concurrent stream that has died ends no other (restarts: ${restarts})`, () => {
