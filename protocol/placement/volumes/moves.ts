@@ -137,7 +137,7 @@ export class VolumeMoves {
   onHandover(from: MemberId, { volumes }: VolumeHandover, out: EffectSink): void {
     const { context, known, own } = this.#init
     // The sender keeps the volumes, and repeats the handover until it has a receipt.
-    if (context.lacksRoomFor?.('replacement')) return
+    if (!context.canPersist() || context.lacksRoomFor?.('replacement')) return
     for (const { id, body } of volumes) {
       const isDeleted = known.wasRemoved(context.self, id)
       const held = own.all().find((each) => each.id === id)
@@ -205,16 +205,20 @@ export class VolumeMoves {
     out.push({ type: 'send-volumes', id, to, volumes: sent })
   }
 
-  /** The records are written each time, so that they are on the disk before the message leaves. */
+  /**
+   * The records are written each time, so that they are on the disk before the message leaves. After a failed write,
+   * a step no longer waits for the disk, so the message waits until the disk works again.
+   */
   #offer(volumes: readonly OwnVolume[], now: Millis, out: EffectSink): void {
-    const { own } = this.#init
+    const { own, context } = this.#init
     const to = volumes[0]!.body.move!.to
     const offered = volumes.map(({ id, body }) => {
       own.write(id, { ...body, move: { ...body.move!, stage: 'handed-over' } })
       const { revisions: _, isRolledBack: __, ...moved } = withoutMove(body)
       return { id: body.move!.as, body: { ...moved, origin: body.origin ?? id } }
     })
-    out.push({ type: 'send', to, message: { type: 'volume-handover', volumes: offered } })
+    if (context.canPersist())
+      out.push({ type: 'send', to, message: { type: 'volume-handover', volumes: offered } })
     this.#repeatAt.set(volumes[0]!.id, now + repeatMs)
     this.#deadlines.setEarliest('look', now + repeatMs)
   }

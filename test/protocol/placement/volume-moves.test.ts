@@ -62,6 +62,34 @@ for (const when of ['before', 'during'])
     assert.is(agents.starts.length, when === 'before' ? 1 : 2)
   })
 
+// A power loss would bring the old record back, and with it a second user of the volume, or none.
+for (const side of ['sender', 'receiver'])
+  volumes(`a handover waits while the disk of its ${side} is full`, () => {
+    const agents = start()
+    agents.submit('a', database(1, 1))
+    agents.advance(20 * second)
+    const from = places(agents)[0]!.slice(2)
+    const to = members.find((member) => member !== from)!
+    const stages = () =>
+      [from, to].flatMap((member) => {
+        const view = agents.core(member).view()
+        const keys = view.keys(`volume/${member}/`)
+        return keys.map((key) => view.record(key)!.body.move?.stage ?? 'received')
+      })
+    wish(agents, to)
+    for (let i = 0; i < 10_000 && stages()[0] !== 'copying'; i++) agents.advance(1)
+    agents.advance(500)
+    const full = side === 'sender' ? from : to
+    agents.fillDisk(full, true)
+    agents.submit(full, { ...database(1, 0), id: 'other' })
+    agents.advance(30 * second)
+    assert.is(stages()[0], 'handed-over')
+    if (side === 'sender') assert.equal(stages(), ['handed-over'])
+    agents.fillDisk(full, false)
+    agents.advance(30 * second)
+    assert.equal([stages(), places(agents)], [['taken', 'received'], [`0@${to}`]])
+  })
+
 function change(
   agents: Agents,
   command:
