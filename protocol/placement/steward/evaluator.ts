@@ -452,7 +452,7 @@ export class Evaluator {
           statusOf,
           now,
         }),
-      isUnconfirmed: (placed) => reconnected?.unconfirmedUntil(placed, now) !== undefined,
+      unconfirmedUntil: (placed) => reconnected?.unconfirmedUntil(placed, now),
       doubtedUntil: (placed) => reconnected?.doubtedUntil(placed, now),
       now,
     })

@@ -53,8 +53,8 @@ export interface ReconcileInput {
    * Defined while the record of the allocation is older than the return of its member, which may have lost the tasks.
    */
   readonly doubtedUntil?: (placed: Placed) => Millis | undefined
-  /** True while the record is older than the recent start of this agent. */
-  readonly isUnconfirmed?: (placed: Placed) => boolean
+  /** Defined while the record is older than the recent start of this agent, or than its first contact with the node. */
+  readonly unconfirmedUntil?: (placed: Placed) => Millis | undefined
   readonly now: Millis
 }
 

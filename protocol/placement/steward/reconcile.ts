@@ -69,12 +69,14 @@ export function reconcile(input: ReconcileInput): JobPlan {
   return awaitMissing(plan, input)
 }
 
-/** A doubted allocation takes no part in the choice among duplicates. No record changes when the doubt ends. */
-function endOfDoubts(bySlot: Placed[][], { doubtedUntil }: ReconcileInput): Millis | undefined {
+/** No duplicate is stopped for a doubted or unconfirmed allocation. No record changes when the doubt ends. */
+function endOfDoubts(bySlot: Placed[][], input: ReconcileInput): Millis | undefined {
+  const { doubtedUntil, unconfirmedUntil } = input
   let until: Millis | undefined
   for (const placed of bySlot) {
     const live = placed.length > 1 ? placed.filter(({ body }) => isLive(body.state)) : []
-    if (live.length > 1) until = earliest(until, ...live.map((each) => doubtedUntil?.(each)))
+    if (live.length < 2) continue
+    for (const each of live) until = earliest(until, doubtedUntil?.(each), unconfirmedUntil?.(each))
   }
   return until
 }

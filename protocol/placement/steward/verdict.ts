@@ -180,8 +180,7 @@ function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToSt
   const live = believed.length > 0 ? believed : facts.live
   const winner = winnerOf(job, live, records)!
   const isHere = (each: Placed): boolean => statusOf(each.member).type === 'here'
-  // The losers' hosts stop them when the doubt ends.
-  const isCertain = believed.length > 0 && !input.isUnconfirmed?.(winner)
+  const isCertain = believed.length > 0 && input.unconfirmedUntil?.(winner) === undefined
   if (isHere(winner) && isCertain) stop.push(...losersOf(winner, live.filter(isHere), input))
   const chosen = isHere(winner) ? winner : (winnerOf(job, live.filter(isHere), records) ?? winner)
   const memberStatus = statusOf(chosen.member)

@@ -91,6 +91,7 @@ interface Change {
   readonly asked?: readonly number[]
   readonly stopping?: readonly string[]
   readonly isWaiting?: boolean
+  readonly unconfirmedUntil?: number
 }
 
 export function plan(of: Job, written: readonly string[], change: Change = {}): JobPlan {
@@ -103,6 +104,7 @@ export function plan(of: Job, written: readonly string[], change: Change = {}): 
     stopping: new Set(change.stopping),
     isWaiting: change.isWaiting ?? false,
     end: change.end,
+    unconfirmedUntil: () => change.unconfirmedUntil,
     now,
   })
 }

@@ -266,4 +266,12 @@ rules('never more placements than slots, none beside a live one, each slot in on
   )
 })
 
+// The loser's host may have judged by a record that has changed since, such as a drain of the winner's node.
+rules('duplicates are judged again when the record of the winner counts as confirmed', () => {
+  const duplicates = ['0@a running+', '0@b running+']
+  const { stop, wakeAt } = plan(job(), duplicates, { unconfirmedUntil: now + 7000 })
+  assert.equal([stop, wakeAt], [[], now + 7000])
+  assert.is(plan(job(), duplicates).stop.length, 1)
+})
+
 rules.run()
