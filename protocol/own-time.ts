@@ -49,7 +49,10 @@ export class OwnTime {
 
   #onMoved(now: Millis, out: EffectSink): void {
     const { timekeeper, replica, placement } = this.#parts
-    if (!this.#isReplicaStarted) this.#startReplica(now)
+    if (!this.#isReplicaStarted) {
+      this.#startReplica(now)
+      placement.quarantines.onTimeKnown(Math.max(0, timekeeper.time.offsetMs))
+    }
     placement.tellNewsSince(timekeeper.time.at(now))
     replica.onTimeMoved(now, out)
   }

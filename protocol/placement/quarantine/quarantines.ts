@@ -89,6 +89,12 @@ export class Quarantines {
     }
   }
 
+  /** An agent whose clock was behind at its start leaps by `leapMs` now. That must not count as a quarantine's delay. */
+  onTimeKnown(leapMs: Millis): void {
+    for (const [, suspects] of this.#suspects)
+      for (const [id, missingSince] of suspects) suspects.set(id, missingSince + leapMs)
+  }
+
   /** The record may follow some seconds later (host/earlier-ends.ts). */
   onOwnLoss(id: AllocationId, now: Millis): void {
     const placed = this.#init.inventory.allocation(id)

@@ -97,6 +97,19 @@ for (const [name, fields] of Object.entries(releases))
       assert.equal(cluster.agents.running('app'), Array(3).fill('sleep 1000'))
     })
 
+quarantine('a restart with a clock that is behind does not end a quarantine', () => {
+  const cluster = new Cluster(3)
+  cluster.rebootMs = 60 * minute
+  cluster.submit({ count: 1, tasks: poison })
+  cluster.advance(30 * second)
+  assert.is(cluster.outages.length, 2)
+  const [last] = cluster.agents.network.running()
+  cluster.agents.powerOff(last!)
+  cluster.agents.start(last!, {}, -15 * minute)
+  cluster.advance(90 * second)
+  assert.is(cluster.outages.length, 2)
+})
+
 const newJobs = {
   service: {},
   singleton: { singleton: true },
