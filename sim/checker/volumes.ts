@@ -367,7 +367,8 @@ export class VolumeChecker implements VolumeWatcher {
     const isItsCopy = source !== undefined && knew?.get(followed)?.copy === source.sha256
     const isDisplaced = (followed.body && isTrial(followed.body)) || this.#hasLeft(followed, slot)
     const isOverlooked = holders.some((each) => followed.overlooked?.includes(each))
-    if (followed.isRecovered && isItsCopy && (isDisplaced || isOverlooked)) return 'recovered'
+    const mayBeLeft = isDisplaced || isOverlooked || this.#hasWonAgainst(followed, last)
+    if (followed.isRecovered && isItsCopy && mayBeLeft) return 'recovered'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     const isRecovered = copies.some((each) => each.isRecovered)
     if (isNewestCopy && isRecovered) return 'recovered'
@@ -387,6 +388,13 @@ export class VolumeChecker implements VolumeWatcher {
         : this.#replaced.get(next)?.has(last) || (isRecovered && next.source?.dataset === last)
     const isNextAway = isSuccessor && knew?.get(followed)?.isAway === true
     return isAllowed && (isNextAway || known.some(({ isAway }) => isAway)) ? 'lost' : undefined
+  }
+
+  /** Whether the data began on the other side of a network partition, and the volume has reported that it lost. */
+  #hasWonAgainst(volume: Tracked, rival: Dataset): boolean {
+    if (!volume.body?.isUsed || volume.directory === undefined) return false
+    const isReported = this.#followedBy(volume)?.directory?.dataset === rival
+    return isReported && this.#unseen.get(rival)?.has(volume.directory.dataset) === true
   }
 
   /** Only destroyed disks had its deletion, so its node keeps it. */
