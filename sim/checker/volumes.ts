@@ -297,8 +297,9 @@ export class VolumeChecker implements VolumeWatcher {
 
   /** A lost volume is replaced once. A second successor would drop all that was written to the first. */
   #checkSuccession(volume: Tracked, slot: Slot): void {
+    const isAsGood = volume.body!.isUsed || this.#hasProvenSibling(volume)
     for (const [other, { isProven, follows }] of volume.knew ?? [])
-      if (isProven && !volume.body!.isUsed && follows === volume.body!.follows?.volume)
+      if (isProven && !isAsGood && follows === volume.body!.follows?.volume)
         this.#complain(
           `${slot.name} starts again in ${this.#nameOf(volume)}, and had ${this.#nameOf(other)}`,
         )
