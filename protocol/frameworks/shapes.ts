@@ -54,7 +54,7 @@ const shapes = new Map(
       ...{ key, id: words, folder: words, roles: many(words), capabilities: many(words) },
       ...{ failoverMs: number, registeredAt: number, info: fields },
       ...{ disconnectedAt: maybeNumber, removedAt: maybeNumber },
-      stream: having({ member: words, id: words, since: number }),
+      stream: having({ member: words, id: words, since: number, earlier: optional(many(words)) }),
     }),
     task: having({
       ...{ ...launch, part: words, stream: maybeWords, deadlineMs: maybeNumber },

@@ -302,6 +302,16 @@ for (const restarts of [true, false])
     assert.equal(earlier.updates(), ['one STARTING', 'one RUNNING'])
   })
 
+tasks('a stream with malformed predecessors does not stop the holder', () => {
+  const { cluster, client } = running()
+  const { framework } = client.holder
+  const stream = { ...framework.stream, id: 'other', since: framework.stream.since + 1, earlier: 7 }
+  const documents = [put(`mesos:framework:${framework.key}`, { ...framework, stream })]
+  cluster.must('a', commandOf([{ documents, steps: [] }]))
+  cluster.advance(1000)
+  assert.is(cluster.framework(), undefined)
+})
+
 tasks('a document under a name that is not its own is not changed without end', () => {
   const cluster = new Cluster({}, ['a'])
   const { framework } = cluster.subscribe('a').holder
