@@ -98,6 +98,8 @@ export class VolumeChecker implements VolumeWatcher {
   readonly #replaced = new Map<Dataset, Set<Dataset>>()
   /** The data of which the host did not know when it began each one, until the slot has settled. */
   readonly #unseen = new Map<Dataset, ReadonlySet<Dataset>>()
+  /** The data that its slot had at the same time as each one. */
+  readonly #rivals = new Map<Dataset, ReadonlySet<Dataset>>()
 
   constructor(simulator: Simulator, violations: string[]) {
     this.#simulator = simulator
@@ -368,7 +370,10 @@ export class VolumeChecker implements VolumeWatcher {
     const isItsCopy = source !== undefined && knew?.get(followed)?.copy === source.sha256
     const isDisplaced = (followed.body && isTrial(followed.body)) || this.#hasLeft(followed, slot)
     const isOverlooked = holders.some((each) => followed.overlooked?.includes(each))
-    const mayBeLeft = isDisplaced || isOverlooked || this.#hasWonAgainst(followed, last)
+    const isSetAside =
+      known.some((each) => each.isSetAside) && holders.every((each) => each.isRecovered)
+    const mayBeLeft =
+      isDisplaced || isOverlooked || isSetAside || this.#hasWonAgainst(followed, last, slot)
     if (followed.isRecovered && isItsCopy && mayBeLeft) return 'recovered'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     const isRecovered = copies.some((each) => each.isRecovered)
@@ -391,11 +396,13 @@ export class VolumeChecker implements VolumeWatcher {
     return isAllowed && (isNextAway || known.some(({ isAway }) => isAway)) ? 'lost' : undefined
   }
 
-  /** Whether the data began on the other side of a network partition, and the volume has reported that it lost. */
-  #hasWonAgainst(volume: Tracked, rival: Dataset): boolean {
-    if (!volume.body?.isUsed || volume.directory === undefined) return false
-    const isReported = this.#followedBy(volume)?.directory?.dataset === rival
-    return isReported && this.#unseen.get(rival)?.has(volume.directory.dataset) === true
+  /** Whether the slot had both sets of data after a network partition, and the volume has the later generation. */
+  #hasWonAgainst({ body, directory }: Tracked, rival: Dataset, slot: Slot): boolean {
+    if (!body?.isUsed || directory === undefined) return false
+    if (!this.#rivals.get(directory.dataset)?.has(rival)) return false
+    return this.#holdersOf(rival, slot).every(
+      (each) => generationOf(each.body!) < generationOf(body),
+    )
   }
 
   /** Only destroyed disks had its deletion, so its node keeps it. */
@@ -421,6 +428,10 @@ export class VolumeChecker implements VolumeWatcher {
   #makeCurrent(dataset: Dataset, { current }: Slot): void {
     for (const last of this.#replaced.get(dataset) ?? []) current.delete(last)
     current.add(dataset)
+    for (const each of current) {
+      const others = [...current].filter((other) => other !== each)
+      this.#rivals.set(each, new Set([...(this.#rivals.get(each) ?? []), ...others]))
+    }
   }
 
   /** The volumes that have, or had, all writes to the data. */

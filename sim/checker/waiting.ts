@@ -47,7 +47,8 @@ export class Waiting {
     const holders = this.#holdersOf(job, slot, witness)
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true
     if (isSplit(job, slot, witness) || isRolledBack(job, slot, witness)) return true
-    const all = holders.length > 0 ? holders : this.#simulator.up()
+    const needed = this.#holdersOf(job, slot, witness, job.activeSpec.volumes ?? [])
+    const all = [needed, holders].find(({ length }) => length > 0) ?? this.#simulator.up()
     const view = witness.core.view()
     const isExcluded = (machine: Machine): boolean =>
       rivalAmong(
@@ -133,8 +134,16 @@ export class Waiting {
     })
   }
 
-  /** The machines that have the slot's volumes. A lost slot falls back to its earlier version, and to what that shared. */
-  #holdersOf({ id, activeSpec }: JobView, wanted: number, witness: Machine): Machine[] {
+  /**
+   * The machines that have the slot's volumes, or `only` the named ones. A lost slot falls back to its earlier version,
+   * and to what that shared.
+   */
+  #holdersOf(
+    { id, activeSpec }: JobView,
+    wanted: number,
+    witness: Machine,
+    only?: readonly { readonly name: string }[],
+  ): Machine[] {
     const slot = sharedVolumes(activeSpec).length > 0 ? 0 : wanted
     const view = witness.core.view()
     const lost = view
@@ -145,6 +154,7 @@ export class Waiting {
     return view
       .volumes()
       .filter((each) => each.job === id && each.state !== 'left-behind')
+      .filter((each) => only?.some(({ name }) => name === each.name) ?? true)
       .filter((each) => each.slot === slot || (each.isShared && lost.includes(each.id)))
       .flatMap(({ member }) => this.#simulator.byId.get(member) ?? [])
   }
