@@ -6,7 +6,7 @@ import type { DeploymentView } from '../contract/view.ts'
 import { areCanariesHealthy, newestVersionOf, outcomesOf } from '../placement/job/deployment.ts'
 import { holdOf, isHeld } from '../placement/job/held-instances.ts'
 import { isCurrent, type Job, jobVersion } from '../placement/job/job.ts'
-import { isFullyProven, versionOfRelease } from '../placement/job/proven-version.ts'
+import { isNotedAsProven, versionOfRelease } from '../placement/job/proven-version.ts'
 import { changedSettings, newValuesOf } from '../placement/job/settings.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { isComingUp, isLive, isProven, troubleOf } from '../records/allocation.ts'
@@ -125,7 +125,7 @@ function stateOfNewest(
     return { state: 'reverted', reason, cause, runs }
   }
   if (reason !== undefined) return { state: 'failed', reason, cause }
-  if (isFullyProven(job)) return { state: 'successful' }
+  if (isNotedAsProven(job) && !job.proven?.isPartial) return { state: 'successful' }
   if (deployment?.isPaused) return { state: 'paused' }
   const hold = holdIn(job, present)
   if (hold !== undefined) return { state: 'paused', reason: hold.message, cause: hold }

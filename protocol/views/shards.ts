@@ -3,7 +3,7 @@ import type { AllocationId, JobId, MemberId, Millis } from '../base/id.ts'
 import type { Scope, ShardViews } from '../contract/shards.ts'
 import type { JobView, NodeView } from '../contract/view.ts'
 import type { Job } from '../placement/job/job.ts'
-import { isFullyProven } from '../placement/job/proven-version.ts'
+import { isNotedAsProven } from '../placement/job/proven-version.ts'
 import type { Placement } from '../placement/placement.ts'
 import { keyOfPlaced } from '../placement/state/placed.ts'
 import { keyOfJob } from '../placement/state/placement-ring.ts'
@@ -99,7 +99,7 @@ export function summaryOf(job: Job, { shards, placement, now }: Sources): JobSum
     healthy: countWith(slots, 'healthy'),
     comingUp: slots.filter((flags) => (flags & (live | healthy | failing)) === live).length,
     // Lists have no versions.
-    proven: isFullyProven(job) ? countWith(slots, 'proven') : 0,
+    proven: isNotedAsProven(job) && !job.proven?.isPartial ? countWith(slots, 'proven') : 0,
     troubled,
     trouble: troubled === 0 ? undefined : 'an instance is unhealthy',
   }

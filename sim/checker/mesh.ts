@@ -6,6 +6,7 @@
 import type { AllocationId } from '../../protocol/base/id.ts'
 import type { ClusterView, JobView } from '../../protocol/contract/view.ts'
 import { stopsFirst } from '../../protocol/placement/job/update-policy.ts'
+import { kinds } from '../../protocol/records/kinds.ts'
 import type { MeshAddresses } from '../../protocol/records/mesh.ts'
 import { blockAround, blockCount, parseRange } from '../../protocol/records/mesh-range.ts'
 import type { Machine } from '../machine/machine.ts'
@@ -104,6 +105,7 @@ export class MeshChecker implements TaskWatcher {
       const job = view.job(id)
       if ((host && blockAround(host)) === block || job?.spec.type !== 'service') return []
       if (job.spec.reservation !== undefined || this.#mayStand(job, slot)) return []
+      if (hasOnlyFailedVersion(job, view) && !view.allocation(allocation)?.isCurrent) return []
       return `${allocation} on ${machine.name} has ${host ?? 'no mesh address'}, and the node has ${block}`
     })
   }
@@ -114,4 +116,13 @@ export class MeshChecker implements TaskWatcher {
     if (stopsFirst(job) && job.minHealthy >= job.count) return true
     return (stopsFirst(job) ? slots : [slot]).some((each) => this.#mayWait(job.id, each))
   }
+}
+
+/**
+ * One side of a network partition saw the version fail, and the other recorded it as stable. A healthy older instance
+ * could only be replaced by that version, so it stays until somebody submits the job again.
+ */
+function hasOnlyFailedVersion({ id, version, deployment }: JobView, view: ClusterView): boolean {
+  const stable = kinds.proven.read(view.record(kinds.proven.key(id))?.body ?? null)
+  return deployment?.state === 'failed' && stable?.version === version
 }

@@ -14,13 +14,7 @@ import type { PlacementContext, Written } from '../state/context.ts'
 import type { Placed } from '../state/placed.ts'
 import { withEnd } from './batch-end.ts'
 import { isCurrent, type Job, jobVersion } from './job.ts'
-import {
-  fallbackOf,
-  isFullyProven,
-  type JobVersion,
-  provenFrom,
-  releaseOf,
-} from './proven-version.ts'
+import { fallbackOf, type JobVersion, releaseOf } from './proven-version.ts'
 import {
   changedSettings,
   hashesWith,
@@ -51,8 +45,7 @@ type Records = Pick<PlacementContext, 'read' | 'versions'>
 export function deployed(submitted: Job, records: Records): Job {
   if (submitted.spec.type === 'batch') return withEnd(submitted, records)
   const outcomes = outcomesOf(submitted.id, records)
-  const returned = withReturn(withDisplacedProof(submitted, records), outcomes, records)
-  const job = withUsableFallback(returned, records)
+  const job = withUsableFallback(withReturn(submitted, outcomes, records), records)
   const pause = records.read(kinds.pause.key(job.id))
   const promotion = records.read(kinds.promotion.key(job.id))
   const release = releaseOf(job)
@@ -61,9 +54,8 @@ export function deployed(submitted: Job, records: Records): Job {
   const promoted = kinds.promotion.read(promotion?.body ?? null)
   const isPaused = paused?.version === release && paused.paused
   const isPromoted = promoted?.version === release || outcome?.state === 'promoted'
-  // Two sides of a network partition can disagree. A version that became stable in all slots has not failed.
-  const hasFailed = outcome?.state === 'failed' && !isFullyProven(job)
-  const failure = hasFailed ? (readReason('deployment', outcome) ?? unknownFailure) : undefined
+  const failure =
+    outcome?.state === 'failed' ? (readReason('deployment', outcome) ?? unknownFailure) : undefined
   if (paused?.version !== release && !isPromoted && failure === undefined) return job
   const changedAt = Math.max(...[pause, promotion].map((each) => (each ? millisOf(each.stamp) : 0)))
   const deployment = { isPaused, isPromoted, failure, reverted: undefined, changedAt }
@@ -72,24 +64,6 @@ export function deployed(submitted: Job, records: Records): Job {
   const { version, specHash, spec, settings, images } = job
   const reverted = { version, specHash, spec, settings, images }
   return { ...fallback, deployment: { ...deployment, reverted } }
-}
-
-/**
- * A steward writes a partial proof only if it knows no other. So an older record of another version is one that it had
- * not seen, and that version is the one to roll back to. It counts as partial, so it is written again once all slots
- * run it.
- */
-function withDisplacedProof(job: Job, records: Records): Job {
-  const { id, born, proven } = job
-  if (!proven?.isPartial) return job
-  const proofs = [...(records.versions?.(kinds.proven.key(id)) ?? [])].flatMap(
-    (written) => provenFrom(written, id, born) ?? [],
-  )
-  const displaced =
-    proofs.find(({ isPartial }) => !isPartial) ??
-    proofs.toSorted((a, b) => generationOf(a) - generationOf(b))[0]
-  if (displaced === undefined || releaseOf(displaced) === releaseOf(proven)) return job
-  return { ...job, proven: { ...displaced, isPartial: true } }
 }
 
 /**

@@ -51,11 +51,6 @@ export function isNotedAsProven({ version, settings, proven }: Job): boolean {
   return settings === undefined || settings.change === proven.settings?.change
 }
 
-/** Whether a record says that what the job brings now has proved itself in all slots. */
-export function isFullyProven(job: Job): boolean {
-  return isNotedAsProven(job) && !job.proven?.isPartial
-}
-
 /** Returns undefined if no version has proved itself, or only one of an earlier job with the same name. */
 export const provenFrom = remembered(
   (written: Written, job: JobId, born: Stamp): ProvenVersion | undefined => {

@@ -170,17 +170,12 @@ export class Evaluator {
     return 0
   }
 
-  /**
-   * An isolated member does not give up a version for want of progress, nor accept one that runs in only some slots.
-   * The other side may find the opposite.
-   */
+  /** An isolated member does not give up a version for want of progress. It may go well on the other side. */
   #withoutHaste(plan: JobPlan, now: Millis): JobPlan {
     const { isolation } = this.#init.steward
-    const leavesSlotsOut = plan.proof === 'full' && plan.place.length > 0
-    const wait = plan.outcome?.isOverdue || leavesSlotsOut ? isolation.ofAnyHarm(now) : undefined
+    const wait = plan.outcome?.isOverdue ? isolation.ofAnyHarm(now) : undefined
     if (wait === undefined) return plan
-    if (plan.outcome?.isOverdue) return { ...plan, outcome: undefined, wakeAt: wait.reviewAt }
-    return { ...plan, proof: undefined, wakeAt: earliest(plan.wakeAt, wait.reviewAt) }
+    return { ...plan, outcome: undefined, wakeAt: wait.reviewAt }
   }
 
   /** Returns when to try again, if the replicated state has no room for such a write. */
