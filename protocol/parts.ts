@@ -24,7 +24,13 @@ import type { MemberRings } from './membership/ring.ts'
 import { networkWishesOf } from './mesh/wishes.ts'
 import { Placement } from './placement/placement.ts'
 import type { PlacementContext } from './placement/state/context.ts'
-import { expectedMembers, isMissing, needsClaim } from './placement/state/forgotten.ts'
+import {
+  expectedMembers,
+  hasLeft,
+  isMissing,
+  mayReturn,
+  needsClaim,
+} from './placement/state/forgotten.ts'
 import { Rebalancer } from './rebalance/rebalancer.ts'
 import type { NodeBody } from './records/node.ts'
 import { siteOf } from './records/node.ts'
@@ -223,11 +229,10 @@ function createTimekeeper(
   const stateOf: Membership['stateOf'] = (member) => parts().membership.stateOf(member)
   const machineAheadOf = (member: MemberId): Millis =>
     parts().placement.inventory.node(member)?.clockAheadMs ?? 0
-  const expected = (): MemberId[] => {
-    const { replica, placement } = parts()
-    const read: Replica['get'] = (key) => replica.get(key)
-    return expectedMembers({ self, read, stateOf }, placement.inventory.nodeIds())
-  }
+  const read: Replica['get'] = (key) => parts().replica.get(key)
+  const facts = { self, read, stateOf }
+  const nodes = (): readonly MemberId[] => parts().placement.inventory.nodeIds()
+  const expected = (): MemberId[] => expectedMembers(facts, nodes())
   return new Timekeeper({
     self,
     maxClockDriftMs: config.maxClockDriftMs,
@@ -243,6 +248,7 @@ function createTimekeeper(
     },
     machineAheadOf,
     expected,
+    shutDown: () => nodes().filter((each) => hasLeft(facts, each) && mayReturn(facts, each)),
   })
 }
 

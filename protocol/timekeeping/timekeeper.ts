@@ -63,6 +63,8 @@ export interface TimekeeperInit {
   readonly machineAheadOf: (member: MemberId) => Millis
   /** All members but those that have left or were forgotten, this one included. */
   readonly expected: () => readonly MemberId[]
+  /** The members that were shut down without a drain. They may return. */
+  readonly shutDown: () => readonly MemberId[]
 }
 
 interface MachinesAhead {
@@ -208,18 +210,20 @@ export class Timekeeper {
 
   /**
    * Whether it is safe to delete what was to be kept for `keepMs`, until `until`. Our time may be wrong, so either we
-   * have counted that long ourselves, or a quorum has our time and machines that are past `until` too.
+   * have counted that long ourselves, or a quorum has our time and machines that are past `until` too. Members
+   * that were only shut down count, or the last one that runs would be a quorum.
    */
   hasSurelyPassed(until: Millis, keepMs: Millis, now: Millis): boolean {
     if (now < until) return false
     if (now - this.#since >= keepMs) return true
-    const { self, isPresent, expected, machineAheadOf } = this.#init
+    const { self, isPresent, expected, shutDown, machineAheadOf } = this.#init
     const agreeing = this.#peers
       .readings(isPresent, now)
       .map(({ member }) => member)
       .filter((member) => this.agreesWith(member))
     const witnesses = [self, ...agreeing].filter((member) => now + machineAheadOf(member) >= until)
-    return witnesses.length >= witnessesEnough || !isMinority(witnesses.length, expected().length)
+    if (witnesses.length >= witnessesEnough) return true
+    return !isMinority(witnesses.length, expected().length + shutDown().length)
   }
 
   /** Whether a time that somebody tells now is about ours. */

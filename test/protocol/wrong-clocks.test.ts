@@ -405,4 +405,18 @@ for (const isRestarted of [false, true])
     },
   )
 
+clocks('a member whose peers were shut down deletes no ended batch by its own clock', () => {
+  const agents = cluster('a', 'b', 'c')
+  agents.submit('a', { id: 'once', type: 'batch' })
+  agents.advance(5 * second)
+  const [{ member, body }] = agents.core('a').view().allocations()
+  agents.exit(member, body.id, 0)
+  agents.advance(10 * second)
+  for (const each of ['a', 'b']) agents.tell(each, { type: 'leave-requested', keepTasks: false })
+  agents.advance(20 * second)
+  agents.setClock('c', 2 * year)
+  agents.advance(5 * minute)
+  assert.equal([agents.network.running(), jobsAt(agents, 'c')], [['c'], ['once']])
+})
+
 clocks.run()
