@@ -16,8 +16,8 @@ import type { Inventory } from '../state/inventory.ts'
 import type { StopRequest } from '../state/message.ts'
 
 export interface DeparturesInit {
-  readonly context: Pick<PlacementContext, 'self' | 'nextEffectId'>
-  readonly inventory: Pick<Inventory, 'allocation' | 'job'>
+  readonly context: Pick<PlacementContext, 'self' | 'nextEffectId' | 'canPersist'>
+  readonly inventory: Pick<Inventory, 'allocation' | 'job' | 'volumes'>
   /** Where the volumes of the slot go that are here, if they go anywhere. */
   readonly destinationOf: (job: Job, slot: number, now: Millis) => MemberId | undefined
 }
@@ -43,6 +43,7 @@ export class Departures {
     const body = inventory.allocation(allocation)?.body
     const job = body && inventory.job(body.job)
     if (job === undefined || !body?.healthy || body.volumes === undefined) return false
+    if (this.#cannotHandOver(request)) return true
     const isKnown = [...this.#underWay.values()].some(
       (each) => each.request.allocation === allocation,
     )
@@ -53,6 +54,16 @@ export class Departures {
     this.#underWay.set(id, { request, version: job.version })
     out.push({ type: 'fetch-files', id, job: job.id, to })
     return true
+  }
+
+  /** A handover needs a disk that works, and so does a new start here. The steward repeats its request. */
+  #cannotHandOver(request: StopRequest): boolean {
+    const { context, inventory } = this.#init
+    if (context.canPersist()) return false
+    const code = stopCodeOf(request)
+    return (
+      code === 'volumes-moved' || (code === 'drained' && inventory.volumes.areDrained(context.self))
+    )
   }
 
   /** Whether the event says that a node has the files, or cannot get them. */
@@ -67,7 +78,8 @@ export class Departures {
     this.#underWay.delete(id)
     const body = this.#init.inventory.allocation(request.allocation)?.body
     const job = body && this.#init.inventory.job(body.job)
-    if (job === undefined || job.version !== version) return undefined
+    if (job === undefined || job.version !== version || this.#cannotHandOver(request))
+      return undefined
     return this.#nextNode(request, job, body!, now) === undefined ? undefined : request
   }
 

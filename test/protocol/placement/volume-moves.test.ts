@@ -90,6 +90,30 @@ for (const side of ['sender', 'receiver'])
     assert.equal([stages(), places(agents)], [['taken', 'received'], [`0@${to}`]])
   })
 
+for (const how of ['move', 'drain'])
+  volumes(`a ${how} does not stop an instance while its full disk prevents the handover`, () => {
+    const agents = start()
+    agents.submit('a', database(1, 1))
+    agents.advance(20 * second)
+    const from = places(agents)[0]!.slice(2)
+    const to = members.find((member) => member !== from)!
+    agents.fillDisk(from, true)
+    agents.submit(from, { ...database(1, 0), id: 'other' })
+    agents.advance(10 * second)
+    const volume = agents.core(from).view().volumes()[0]!.id
+    const command =
+      how === 'move'
+        ? { type: 'move-volume', volume, to }
+        : { type: 'drain-node', draining: true, deadlineMs: 3600 * second, withVolumes: true }
+    agents.ask(to, { ...command, member: from, copies: null })
+    agents.advance(120 * second)
+    assert.equal([agents.replies.at(-1)!.reply.ok, places(agents)], [true, [`0@${from}`]])
+    agents.fillDisk(from, false)
+    agents.advance(90 * second)
+    assert.is(places(agents).length, 1)
+    assert.is.not(places(agents)[0], `0@${from}`)
+  })
+
 function change(
   agents: Agents,
   command:
