@@ -200,6 +200,7 @@ export class Placement {
     this.steward.adopt(other.steward)
     this.quarantines.adopt(other.quarantines)
     this.strictSlots.adopt(other.strictSlots)
+    this.host.allocations.claims.waves.adopt(other.host.allocations.claims.waves)
   }
 
   start(now: Millis): void {

@@ -246,6 +246,44 @@ shards('a large job stops in waves', () => {
   assert.equal(counts, [300, 50, 50, 0])
 })
 
+/** Deletes four jobs of 200 instances. Returns whether any still runs after 250 and 750 ms. */
+function runAfterDeletion(holders, isChosen) {
+  const cluster = new Cluster({ holders, members: 6 })
+  const small = [{ ...tasks[0], resources: { cpu: 10, memory: 16 } }]
+  const names = Array.from({ length: 24 }, (_, i) => `job-${i}`)
+  for (const id of names) cluster.submit({ id, count: 0, tasks: small }, 0)
+  const stewards = names.map((job) => cluster.up()[0].core.view().why(job).steward)
+  const jobs = names.filter((_, i) => isChosen(stewards, i)).slice(0, 4)
+  for (const id of jobs) cluster.submit({ id, count: 200, tasks: small }, 5)
+  const running = () =>
+    cluster.machines
+      .flatMap(({ id, core }) => core.view().allocations({ member: id }))
+      .filter(({ state }) => state === 'running').length
+  assert.is(running(), 800)
+  for (const job of jobs)
+    cluster.up()[0].request({ type: 'delete-job', job, ifMatch: null, copies: null }, () => {})
+  return [250, 500].map((ms) => {
+    cluster.run(ms * 1000)
+    return running() > 0
+  })
+}
+
+const hasBusySteward = (stewards, i) =>
+  stewards[i] === stewards.find((one) => stewards.filter((each) => each === one).length >= 4)
+const hasOwnSteward = (stewards, i) => stewards.indexOf(stewards[i]) === i
+
+shards('without shards, jobs that are deleted together take turns', () => {
+  assert.equal(
+    runAfterDeletion(null, () => true),
+    [true, false],
+  )
+})
+
+shards('with shards, only the jobs of one steward take turns', () => {
+  assert.equal(runAfterDeletion(2, hasBusySteward), [true, false])
+  assert.equal(runAfterDeletion(2, hasOwnSteward), [false, false])
+})
+
 shards('another holder answers readers while the steward does not', () => {
   const cluster = new Cluster()
   cluster.submit({ count: 3 })

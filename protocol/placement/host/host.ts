@@ -166,6 +166,8 @@ export class Host {
   onInventoryChanged(change: InventoryChange, now: Millis, out: EffectSink): void {
     if (this.#phase === 'new') return
     for (const id of change.jobs) {
+      const before = change.before.jobs.get(id)
+      if (before !== undefined) this.allocations.claims.waves.onJobChanged(before, now)
       this.#jobs.onJobChanged(id)
       this.allocations.touchJob(id)
       this.allocations.volumes.review(id, now, out)

@@ -61,11 +61,12 @@ export class SlotClaims {
   readonly #givesWayAt = new SparseMap<AllocationId, Millis | null>()
   readonly #deferredUntil = new SparseMap<AllocationId, Millis>()
   readonly #unknownJobs: UnknownJobs
-  readonly #waves = new StopWaves()
+  readonly waves: StopWaves
 
   constructor(init: SlotClaimsInit) {
     this.#init = init
     this.#unknownJobs = new UnknownJobs(init)
+    this.waves = new StopWaves(init)
   }
 
   /**
@@ -92,7 +93,7 @@ export class SlotClaims {
 
   forget(id: AllocationId): void {
     this.#saidEnded.delete(id)
-    this.#waves.forget(id)
+    this.waves.forget(id)
     this.#deferredUntil.delete(id)
     this.#givesWayAt.delete(id)
   }
@@ -136,7 +137,7 @@ export class SlotClaims {
       needsProof: job !== undefined && needsProof(job, { member: context.self, body }, inventory),
       endsWithAgent: this.#endsWithAgent(job, body, judgement),
     })
-    const dueAt = this.#waves.dueAt(body, reason, job?.count ?? 0, now)
+    const dueAt = this.waves.dueAt(body, reason, job?.count ?? 0, now)
     if (now >= dueAt) return reason
     judgement.judgeAgainAt(dueAt)
     return undefined

@@ -31,6 +31,8 @@ export interface ShardFacts {
   readonly isOn: boolean
   /** Whether the job's new allocations are. */
   isSharded(job: Job): boolean
+  /** The nodes that keep the job's sharded records. The steward comes first. */
+  holdersOf(job: JobId): readonly MemberId[]
   /** Subscribes to the allocations of these jobs for some minutes. */
   want(jobs: readonly JobId[], now: Millis): void
   /** The hosts that have listed records of the job which this node lacks. */
