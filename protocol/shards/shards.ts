@@ -102,6 +102,11 @@ export class Shards implements ShardFacts {
     return this.isOn && canShardJob(job, this.#init.placement, this.#init.config)
   }
 
+  listedCount(job: JobId): number {
+    const { lists } = this.use()
+    return lists.hostsOf(job).reduce((sum, host) => sum + lists.entries(job, host).length, 0)
+  }
+
   missingHosts(job: JobId): readonly MemberId[] {
     return this.exchange?.missingHosts(job) ?? []
   }

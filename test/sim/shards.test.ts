@@ -284,6 +284,43 @@ shards('with shards, only the jobs of one steward take turns', () => {
   assert.equal(runAfterDeletion(2, hasOwnSteward), [false, false])
 })
 
+const endsOfWait = {
+  'its job is submitted again': (cluster) =>
+    cluster.submit({ count: 1, tasks: [{ ...tasks[0], resources: { cpu: 1_000_000 } }] }, 0),
+  'the deadline of a drain has passed': (cluster, host) =>
+    cluster.ask({ type: 'drain-node', member: host.id, draining: true, deadlineMs: 1 }),
+}
+for (const [name, endWait] of Object.entries(endsOfWait))
+  shards(`a stop does not wait for its turn once ${name}`, () => {
+    const cluster = new Cluster({ holders: null, members: 6 })
+    const small = [{ ...tasks[0], resources: { cpu: 1, memory: 4 } }]
+    cluster.submit({ count: 1 }, 2)
+    const host = cluster.machines.find(({ runtime }) => runtime.running().length > 0)
+    const runsWeb = () => allocationsAt(host).some(({ state }) => state === 'running')
+    cluster.submit({ id: 'large', count: 1800, tasks: small }, 8)
+    for (const job of ['large', 'web']) {
+      cluster.up()[0].request({ type: 'delete-job', job, ifMatch: null, copies: null }, () => {})
+      cluster.run(0.15 * second)
+    }
+    assert.ok(runsWeb())
+    endWait(cluster, host)
+    assert.not(runsWeb())
+    cluster.run(5 * second)
+    assert.is(tasksOn(cluster.machines), 0)
+  })
+
+shards('slots that were never placed delay no stop', () => {
+  const cluster = new Cluster({ members: 3 })
+  const ids = Array.from({ length: 8 }, (_, i) => `job-${i}`)
+  const giant = [{ ...tasks[0], resources: { cpu: 1_000_000 } }]
+  for (const id of ids) cluster.submit({ id, count: 10_000, tasks: giant }, 0)
+  cluster.submit({}, 5)
+  const stewardOf = (job) => cluster.up()[0].core.view().why(job).steward
+  assert.ok(ids.map(stewardOf).includes(stewardOf('web')))
+  for (const job of [...ids, 'web']) cluster.ask({ type: 'delete-job', job, ifMatch: null })
+  assert.is(tasksOn(cluster.machines), 0)
+})
+
 shards('another holder answers readers while the steward does not', () => {
   const cluster = new Cluster()
   cluster.submit({ count: 3 })

@@ -118,6 +118,7 @@ export class SlotClaims {
     // Its turn also depends on the records of other nodes, which do not touch this allocation.
     if (hasOldAddresses) judgement.judgeAgainAt(now + reviewMs)
     const winner = hasRivals ? winnerOfSlot(job, body, ours, hasEnded, this.#init) : undefined
+    const drainedFrom = this.#drainedFrom(judgement)
     const reason = stopReason(body, {
       job,
       isHandingOff,
@@ -131,15 +132,15 @@ export class SlotClaims {
         this.#isTurn(job, body, judgement),
       noRestart: job && !mayRun ? refusalToRestart(job, body, quarantines, now) : undefined,
       begunElsewhere: job && begunElsewhere(job, body, this.#init),
-      drainedFrom: this.#drainedFrom(judgement),
+      drainedFrom,
       batchEnd: job && this.#batchEnd(job, judgement),
       nameOf: (member) => this.#nameOf(member),
       needsProof: job !== undefined && needsProof(job, { member: context.self, body }, inventory),
       endsWithAgent: this.#endsWithAgent(job, body, judgement),
     })
-    const dueAt = this.waves.dueAt(body, reason, job?.count ?? 0, now)
-    if (now >= dueAt) return reason
-    judgement.judgeAgainAt(dueAt)
+    const stop = this.waves.paced(body, reason, job?.count ?? 0, now)
+    if (stop === undefined || now >= stop.at || drainedFrom !== undefined) return stop?.reason
+    judgement.judgeAgainAt(stop.at)
     return undefined
   }
 

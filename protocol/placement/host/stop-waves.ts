@@ -8,7 +8,7 @@ import { SparseMap } from '../../base/sparse.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Job } from '../job/job.ts'
-import type { PlacementContext } from '../state/context.ts'
+import type { PlacementContext, ShardFacts } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 
 /** Each stop has two records of 0.2 ms, so the waves take 40 % of a core. */
@@ -20,9 +20,15 @@ export interface StopWavesInit {
   readonly inventory: Pick<Inventory, 'job' | 'allocationsOf'>
 }
 
+export interface PacedStop {
+  readonly reason: Reason
+  readonly at: Millis
+}
+
 export class StopWaves {
   readonly #init: StopWavesInit
-  readonly #since = new SparseMap<AllocationId, Millis>()
+  /** The stops that have had to wait, with the time of their job's first wave. */
+  readonly #waiting = new SparseMap<AllocationId, PacedStop>()
   /** When the stops that are queued end, by steward. Null stands for the unsharded jobs. */
   readonly #busyUntil = new SparseMap<MemberId | null, Millis>()
   /** When the first wave begins, for the jobs that have to wait for it. */
@@ -50,10 +56,9 @@ export class StopWaves {
       this.#busyUntil.clear()
       this.#turns.clear()
     }
-    const shards = context.shards?.()
-    const queue = shards?.isSharded(before) ? (shards.holdersOf(id)[0] ?? null) : null
-    // Slots that were never placed take no turn. Only the holders know that of a sharded job.
-    const stops = queue === null ? Math.min(removed, inventory.allocationsOf(id).length) : removed
+    const shards = context.shards?.().isSharded(before) ? context.shards() : undefined
+    const queue = shards?.holdersOf(id)[0] ?? null
+    const stops = Math.min(removed, this.#placedAtMost(id, removed, shards))
     const from = Math.max(now, this.#busyUntil.get(queue) ?? now)
     const until = from + Math.ceil((stops * waveMs) / waveSlots)
     if (from - waveMs > now) this.#turns.set(id, from - waveMs)
@@ -61,24 +66,36 @@ export class StopWaves {
     this.#idleAt = Math.max(this.#idleAt, until)
   }
 
-  /** Returns when the allocation may stop for this reason. `count` is what remains of its job. */
-  dueAt(
-    { id, job, slot, state }: AllocationBody,
+  /** Slots that were never placed take no turn. Hosts' lists take long to index, so a small job is not looked up there. */
+  #placedAtMost(id: JobId, removed: number, shards: ShardFacts | undefined): number {
+    if (shards === undefined) return this.#init.inventory.allocationsOf(id).length
+    return removed > waveSlots ? shards.listedCount(id) : removed
+  }
+
+  /** Returns why the allocation stops, and when it may. `count` is what remains of its job. */
+  paced(
+    { id, job, slot, state, tasks }: AllocationBody,
     reason: Reason | undefined,
     count: number,
     now: Millis,
-  ): Millis {
+  ): PacedStop | undefined {
+    const waiting = this.#waiting.get(id)
     const isSurplus = reason?.code === 'job-deleted' || reason?.code === 'scaled-down'
-    if (!isSurplus || state !== 'running') {
+    const isRunning = state === 'running' && tasks.every((task) => task.state !== 'backing-off')
+    // A new job with the same name does not undo the deletion.
+    if (waiting?.reason.code === 'job-deleted' && reason?.code !== 'job-deleted')
+      return { reason: waiting.reason, at: now }
+    if (!isSurplus || !isRunning) {
       this.forget(id)
-      return now
+      return reason && { reason, at: now }
     }
-    const since = this.#since.get(id) ?? Math.max(now, this.#turns.get(job) ?? now)
-    this.#since.set(id, since)
-    return since + Math.max(0, Math.floor((slot - count) / waveSlots)) * waveMs
+    const since = waiting?.at ?? Math.max(now, this.#turns.get(job) ?? now)
+    const at = since + Math.max(0, Math.floor((slot - count) / waveSlots)) * waveMs
+    if (now < at || waiting !== undefined) this.#waiting.set(id, { reason, at: since })
+    return { reason, at }
   }
 
   forget(id: AllocationId): void {
-    this.#since.delete(id)
+    this.#waiting.delete(id)
   }
 }

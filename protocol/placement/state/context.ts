@@ -33,6 +33,8 @@ export interface ShardFacts {
   isSharded(job: Job): boolean
   /** The nodes that keep the job's sharded records. The steward comes first. */
   holdersOf(job: JobId): readonly MemberId[]
+  /** How many allocations of the job its hosts list. */
+  listedCount(job: JobId): number
   /** Subscribes to the allocations of these jobs for some minutes. */
   want(jobs: readonly JobId[], now: Millis): void
   /** The hosts that have listed records of the job which this node lacks. */
