@@ -10,7 +10,7 @@ import { type Entry, entryIdOf } from '../../../features/deletions/log.ts'
 import { catalogOf } from '../custom/catalog.ts'
 import { isCustom } from '../objects/groups.ts'
 import { documentOf, parseDocumentName } from '../store/documents.ts'
-import { deletedAt, jobOfOwner, type OwnerReference, ownersOf } from '../store/owners.ts'
+import { deletedAt, fateOf, jobOfOwner, type OwnerReference, ownersOf } from '../store/owners.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
 import {
@@ -140,7 +140,15 @@ function isNeeded(state: State, collected: Collected): boolean {
   const isKept = (owners: readonly OwnerReference[]): boolean =>
     owners.length === 0 || owners.some((owner) => isBack(state, owner, collected))
   const ofNamespace = namespaceOwnersOf(state, collected)
-  return isKept(causes) || (ofNamespace !== undefined && isKept(ofNamespace))
+  if (isKept(causes)) return true
+  if (ofNamespace === undefined) return false
+  return isKept(ofNamespace) || ofNamespace.some((owner) => isForgotten(state, owner))
+}
+
+/** The owner of a namespace is gone, and the note of its deletion has expired. So the namespace stays. */
+function isForgotten(state: State, owner: OwnerReference): boolean {
+  const isPresent = findOwner(state, owner, undefined)?.metadata.uid === owner.uid
+  return !isPresent && fateOf(state.view, owner.uid) === undefined
 }
 
 /**
