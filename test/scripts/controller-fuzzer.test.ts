@@ -33,4 +33,16 @@ test('a namespace that was emptied goes, although the note of its owner expires 
   assert.ok(trace.some((line) => line.includes('writes -k8s:namespaces::o6')))
 })
 
+test('a namespace that returns after the note of its owner has expired gets its contents back', async () => {
+  const { findings, trace } = await runSeed(783_134, { membersMin: 3, membersMax: 7 })
+  assert.equal([...findings], [])
+  assert.ok(trace.some((line) => line.includes('writes k8s:secrets:o45:o87')))
+})
+
+test('a host that restarted alone need not have listed its pods', async () => {
+  const { findings, counts } = await runSeed(783_144, { membersMin: 3, membersMax: 7 })
+  assert.equal([...findings], [])
+  assert.ok(counts.get('switches to 2 holders'))
+})
+
 test.run()

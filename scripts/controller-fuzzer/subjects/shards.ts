@@ -5,8 +5,9 @@ import { isNotReady, whenLoaded } from '../../../node/cluster/checked-view.ts'
 import { podsAt } from '../../../node/compat/kubernetes/kinds/pods.ts'
 import { stemOfJob } from '../../../node/compat/kubernetes/store/stems.ts'
 import { Store } from '../../../node/compat/kubernetes/store/store.ts'
-import { type AllocationId, type JobId, millisOf } from '../../../protocol/base/id.ts'
+import { type AllocationId, type JobId, millisOf, type Stamp } from '../../../protocol/base/id.ts'
 import type { AllocationBody } from '../../../protocol/records/allocation.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Node } from '../world/node.ts'
 import type { Subject } from '../world/subject.ts'
 import type { World } from '../world/world.ts'
@@ -20,6 +21,8 @@ const listedMs = 10_000
 
 export class Shards implements Subject {
   readonly #world: World
+  /** The stamp of each agent's list at its start. */
+  readonly #listAtStart = new WeakMap<Node, Stamp | undefined>()
 
   constructor(world: World) {
     this.#world = world
@@ -28,6 +31,7 @@ export class Shards implements Subject {
   /** Like a watch, it reads one job after each change. A pod must not vanish while it runs on a host that is alive. */
   start(node: Node): void {
     const [world, job] = [this.#world, jobs[0]!]
+    this.#listAtStart.set(node, listStampOf(node))
     let seen: readonly AllocationId[] = []
     const reconcile = (): void => {
       const hosts = world.nodes().filter(({ id }) => node.view().memberState(id) === 'alive')
@@ -93,6 +97,9 @@ export class Shards implements Subject {
     if (view.specs(job) === undefined) return
     for (const host of this.#world.nodes()) {
       if (view.memberState(host.id) !== 'alive' || host.view().digest() !== view.digest()) continue
+      // A restarted host writes no list until a peer has confirmed that its disk is current.
+      const atStart = this.#listAtStart.get(host)
+      if (atStart !== undefined && listStampOf(host) === atStart) continue
       for (const { id, createdStamp } of runningOn(host, job)) {
         if (millisOf(createdStamp) > host.view().time() - listedMs) continue
         this.#world.count('pods expected in lists')
@@ -101,6 +108,10 @@ export class Shards implements Subject {
       }
     }
   }
+}
+
+function listStampOf({ id, view }: Node): Stamp | undefined {
+  return view().record(kinds.kept.key(id))?.stamp
 }
 
 function runningOn({ id: member, view }: Node, job: JobId): AllocationBody[] {
