@@ -112,6 +112,11 @@ export interface Config {
    * it after twice that time, and others may start it after three times (placement/strict/).
    */
   leaseMs: number
+  /**
+   * A mass stop stops this many instances every 250 ms. Each stop has two records of 0.2 ms, so by default the waves
+   * take 40 % of a core.
+   */
+  stopWaveInstances: number
 }
 
 const hourMs = 3_600_000
@@ -155,6 +160,7 @@ export const defaultConfig: Config = {
   awayMs: 60_000,
   handoverMs: 4000,
   leaseMs: 15_000,
+  stopWaveInstances: 250,
 }
 
 /** Gossip brings every record to everybody within this time. */

@@ -8,6 +8,7 @@ import { Random } from '../../protocol/base/random.ts'
 import type { SeededScenario } from '../scenario/draw.ts'
 import { promises } from '../scenario/shape.ts'
 import { type Dice, type FeatureName, features, machineCpu, type Part } from './features.ts'
+import { hasMassStops, withMassStops } from './mass-stops.ts'
 import { checkedScenario, drawMixedScenario, type MixedLimits, usualMembers } from './mixed.ts'
 import { hasShards, withShards } from './shards.ts'
 
@@ -29,7 +30,8 @@ const absences = ['cut', 'cut', 'cut', 'power-off', 'power-off', 'stop-agent', '
 /** What the fuzzer runs by default: one seed in three has long faults. */
 export function drawAnyScenario(seed: number, limits = usualMembers): SeededScenario {
   const isLong = new Random(seed ^ 0x6d6f6e74).chance(1, 3) && !limits.isAboutMesh && !limits.hasNat
-  const scenario = (isLong ? drawLongScenario : drawMixedScenario)(seed, limits)
+  const drawn = (isLong ? drawLongScenario : drawMixedScenario)(seed, limits)
+  const scenario = hasMassStops(seed) ? withMassStops(drawn) : drawn
   return hasShards(seed) ? withShards(scenario) : scenario
 }
 

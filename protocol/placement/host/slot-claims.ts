@@ -32,7 +32,7 @@ import { StopWaves } from './stop-waves.ts'
 import { type Judgement, UnknownJobs } from './unknown-jobs.ts'
 
 export interface SlotClaimsInit extends RivalSources {
-  readonly config: Pick<Config, 'placementSettleMs' | 'unknownJobGraceMs'>
+  readonly config: Pick<Config, 'placementSettleMs' | 'unknownJobGraceMs' | 'stopWaveInstances'>
   readonly quarantines: Quarantines
   readonly hooks: {
     /** Returns why a system job may not run on this node, or undefined when it may. */

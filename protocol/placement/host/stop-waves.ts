@@ -3,6 +3,7 @@
  * Jobs whose records go to the same node take turns: the sharded jobs of one steward, and all unsharded jobs. Within a
  * job, the slot gives an instance its wave. Every host sees the same jobs change, so this takes no message.
  */
+import type { Config } from '../../base/config.ts'
 import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
@@ -11,11 +12,10 @@ import type { Job } from '../job/job.ts'
 import type { PlacementContext, ShardFacts } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
 
-/** Each stop has two records of 0.2 ms, so the waves take 40 % of a core. */
-const waveSlots = 250
 const waveMs = 250
 
 export interface StopWavesInit {
+  readonly config: Pick<Config, 'stopWaveInstances'>
   readonly context: Pick<PlacementContext, 'shards'>
   readonly inventory: Pick<Inventory, 'job' | 'allocationsOf'>
 }
@@ -48,7 +48,7 @@ export class StopWaves {
 
   /** Queues the stops of the slots that the job has lost. A job that finds less than a wave before it does not wait. */
   onJobChanged(before: Job, now: Millis): void {
-    const { context, inventory } = this.#init
+    const { config, context, inventory } = this.#init
     const { id } = before
     const removed = before.count - (inventory.job(id)?.count ?? 0)
     if (removed <= 0 || before.spec.type !== 'service') return
@@ -60,7 +60,7 @@ export class StopWaves {
     const queue = shards?.holdersOf(id)[0] ?? null
     const stops = Math.min(removed, this.#placedAtMost(id, removed, shards))
     const from = Math.max(now, this.#busyUntil.get(queue) ?? now)
-    const until = from + Math.ceil((stops * waveMs) / waveSlots)
+    const until = from + Math.ceil((stops * waveMs) / config.stopWaveInstances)
     if (from - waveMs > now) this.#turns.set(id, from - waveMs)
     this.#busyUntil.set(queue, until)
     this.#idleAt = Math.max(this.#idleAt, until)
@@ -69,7 +69,7 @@ export class StopWaves {
   /** Slots that were never placed take no turn. Hosts' lists take long to index, so a small job is not looked up there. */
   #placedAtMost(id: JobId, removed: number, shards: ShardFacts | undefined): number {
     if (shards === undefined) return this.#init.inventory.allocationsOf(id).length
-    return removed > waveSlots ? shards.listedCount(id) : removed
+    return removed > this.#init.config.stopWaveInstances ? shards.listedCount(id) : removed
   }
 
   /** Returns why the allocation stops, and when it may. `count` is what remains of its job. */
@@ -90,7 +90,8 @@ export class StopWaves {
       return reason && { reason, at: now }
     }
     const since = waiting?.at ?? Math.max(now, this.#turns.get(job) ?? now)
-    const at = since + Math.max(0, Math.floor((slot - count) / waveSlots)) * waveMs
+    const wave = Math.floor((slot - count) / this.#init.config.stopWaveInstances)
+    const at = since + Math.max(0, wave) * waveMs
     if (now < at || waiting !== undefined) this.#waiting.set(id, { reason, at: since })
     return { reason, at }
   }

@@ -3,6 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { judge } from '../../../sim/fuzz/finding.ts'
 import { drawLongScenario } from '../../../sim/fuzz/long.ts'
+import { withMassStops } from '../../../sim/fuzz/mass-stops.ts'
 import { drawMixedScenario } from '../../../sim/fuzz/mixed.ts'
 import { readScenario } from '../../../sim/scenario/library.ts'
 import { Run } from '../../../sim/scenario/run.ts'
@@ -18,6 +19,10 @@ for (const seed of [6, 7, 11, 54])
   slice(`seed ${seed} keeps them through long faults`, () => {
     assert.is(judge(new Run(drawLongScenario(seed))).finding?.text, undefined)
   })
+
+slice('seed 51 keeps them through a mass stop', () => {
+  assert.is(judge(new Run(withMassStops(drawMixedScenario(51)))).finding?.text, undefined)
+})
 
 slice('acknowledged writes survive the weekend', () => {
   assert.is(judge(new Run({ ...readScenario('weekend'), seed: 1 })).finding?.text, undefined)
