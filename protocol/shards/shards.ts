@@ -5,7 +5,7 @@
 
 import type { Config } from '../base/config.ts'
 import { earliest } from '../base/deadline.ts'
-import type { JobId, MemberId, Millis } from '../base/id.ts'
+import type { JobId, MemberId, Millis, Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseSet } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
@@ -17,6 +17,7 @@ import type { ShardFacts } from '../placement/state/context.ts'
 import type { InventoryChange } from '../placement/state/inventory-change.ts'
 import type { PlacementRing } from '../placement/state/placement-ring.ts'
 import type { AllocationBody } from '../records/allocation.ts'
+import { instanceFlags } from '../records/instance-flags.ts'
 import { awaitedBy } from '../records/job/dependencies.ts'
 import { firstIdOf, kinds } from '../records/kinds.ts'
 import { siteOf } from '../records/node.ts'
@@ -109,6 +110,14 @@ export class Shards implements ShardFacts {
 
   missingHosts(job: JobId): readonly MemberId[] {
     return this.exchange?.missingHosts(job) ?? []
+  }
+
+  missingSlots(job: JobId): ReadonlyMap<number, Stamp> {
+    const listed = this.missingHosts(job).flatMap((host) => this.use().lists.entries(job, host))
+    const slots = new Map<number, Stamp>()
+    for (const { slot, stamp, flags } of listed)
+      if (flags & instanceFlags.live) slots.set(slot, Math.max(stamp, slots.get(slot) ?? 0))
+    return slots
   }
 
   collect(job: JobId, now: Millis): void {

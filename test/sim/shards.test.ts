@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert'
 import { divergences } from '../../sim/checker/convergence.ts'
 import { shardFindings } from '../../sim/checker/shards.ts'
 import { follow } from '../../sim/machine/readers.ts'
+import { healthyAfter } from '../../sim/machine/task-life.ts'
 import { Barrier } from '../../sim/network/network.ts'
 import { Simulator } from '../../sim/simulator/simulator.ts'
 import { startWarm } from '../../sim/simulator/warm-start.ts'
@@ -110,6 +111,36 @@ shards('holders are in different racks, and in each site', () => {
     assert.equal(places.sort(), ['edge r1', 'main r0', 'main r1'])
   }
 })
+
+function taskVersion(name, healthyAfterMs = 0) {
+  const env = { VERSION: name, [healthyAfter]: String(healthyAfterMs) }
+  return [{ ...tasks[0], env, checks: [{ type: 'command', command: ['x'] }] }]
+}
+
+function healthyInstances(cluster) {
+  const all = allocationsAt(cluster.holders()[0])
+  return all.filter(({ state, body }) => state === 'running' && body.healthy)
+}
+
+const stuckUpdates = {
+  'its first update': { earlier: ['a'], parallel: 1 },
+  'a later update': { earlier: ['a', 'b'], parallel: 1 },
+  'an update of all slots at once': { earlier: ['a'], parallel: 10 },
+}
+for (const [name, { earlier, parallel }] of Object.entries(stuckUpdates))
+  shards(`slots that are lost with all holders during ${name} get the stable version`, () => {
+    const cluster = new Cluster()
+    const submit = (tasks, update, seconds) => cluster.submit({ count: 10, tasks, update }, seconds)
+    for (const version of earlier) submit(taskVersion(version), { parallel: 10 }, 30)
+    submit(taskVersion('stuck', 3_600_000), { parallel }, 5)
+    assert.ok(tasksOn(cluster.holders()) > 1)
+    for (const machine of cluster.holders()) machine.powerOff()
+    cluster.run(30 * second)
+    assert.is(healthyInstances(cluster).length, 10)
+    // The lists of the lost hosts remain, and must not bring the stable version back.
+    submit(taskVersion('fixed'), { parallel: 10, order: 'stop-first' }, 60)
+    assert.is(healthyInstances(cluster).filter(({ isCurrent }) => isCurrent).length, 10)
+  })
 
 for (const seconds of [0, 20])
   shards(
@@ -308,6 +339,18 @@ for (const [name, endWait] of Object.entries(endsOfWait))
     cluster.run(5 * second)
     assert.is(tasksOn(cluster.machines), 0)
   })
+
+shards('a task that exits while its stop is queued is not restarted', () => {
+  const cluster = new Cluster({ holders: null, members: 3, config: { stopWaveInstances: 1 } })
+  const sleeps = { ...tasks[0], process: { command: ['sleep', '3'] } }
+  cluster.submit({ count: 40, tasks: [sleeps] }, 0)
+  cluster.ask({ type: 'delete-job', job: 'web', ifMatch: null })
+  assert.ok(tasksOn(cluster.machines) > 30)
+  const starts = () => cluster.machines.map(({ runtime }) => runtime.counts.started)
+  const before = starts()
+  cluster.run(10 * second)
+  assert.equal(starts(), before)
+})
 
 shards('slots that were never placed delay no stop', () => {
   const cluster = new Cluster({ members: 3 })

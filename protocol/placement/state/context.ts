@@ -39,6 +39,8 @@ export interface ShardFacts {
   want(jobs: readonly JobId[], now: Millis): void
   /** The hosts that have listed records of the job which this node lacks. */
   missingHosts(job: JobId): readonly MemberId[]
+  /** The slots in which those hosts list a live instance, each with the stamp of its last record. */
+  missingSlots(job: JobId): ReadonlyMap<number, Stamp>
   /** Fetches such records from now on, while this node is the job's steward. */
   collect(job: JobId, now: Millis): void
 }

@@ -392,14 +392,20 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
   const latest = failureOf(job, placed) === undefined ? lastHolder(placed) : placed.at(-1)
   // Canaries are never all that runs, as they would be when a job wakes up.
   const isAlone = hasCanaries(job) && job.count <= canariesOf(job.spec, job.count)
-  if (latest === undefined || wasRetired(latest.body))
+  if (!hasLost(slot, latest, input))
     return trialSlot === slot && mayTry(job, slot) && !isAlone ? job : fallback
-  const hasFailedToo = latest.body.state === 'failed' && isCurrent(fallback, latest.body)
+  const hasFailedToo = latest?.body.state === 'failed' && isCurrent(fallback, latest.body)
   if (trialSlot !== slot) return fallback
   const isForbidden = input.fallbackMissing?.code === 'security-level'
   return hasFailedToo || isForbidden || isFallbackHopeless || input.isFallbackBarred?.(slot)
     ? job
     : fallback
+}
+
+/** False for a new slot, and for one whose last allocation was stopped on purpose. */
+function hasLost(slot: number, last: Placed | undefined, { lostSlots }: JobFacts): boolean {
+  if (last !== undefined && !wasRetired(last.body)) return true
+  return (lostSlots?.get(slot) ?? 0) > (last?.body.createdStamp ?? 0)
 }
 
 /**
@@ -410,14 +416,15 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
 function giveBackBeside(
   { slot, placed, remaining }: SlotAllocations,
   trial: Placed,
-  { job, now }: JobFacts,
+  input: JobFacts,
 ): Verdict | undefined {
+  const { job, now } = input
   const fallback = fallbackOf(job)
   if (fallback === undefined || stopsFirst(job)) return
   if (trial.body.healthy && !hasCanaries(job)) return
   if (remaining.some((each) => each !== trial)) return
   const old = placed.findLast(({ body }) => isCurrent(fallback, body))
-  if (old === undefined || wasRetired(old.body)) return
+  if (!hasLost(slot, old, input)) return
   // Above a partition, the slot may have left the old version long ago.
   const isEarlierNew = (each: Placed): boolean => each !== trial && isCurrent(job, each.body)
   if (job.spec.update.partition && placed.some(isEarlierNew)) return
