@@ -5,7 +5,7 @@
 
 import type { Config } from '../base/config.ts'
 import { earliest } from '../base/deadline.ts'
-import type { JobId, MemberId, Millis, Stamp } from '../base/id.ts'
+import type { JobId, MemberId, Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseSet } from '../base/sparse.ts'
 import type { Value } from '../base/value.ts'
@@ -13,7 +13,7 @@ import type { Knowledge, ShardsView } from '../contract/shards.ts'
 import type { Job } from '../placement/job/job.ts'
 import { relationsOf } from '../placement/neighbours/relations.ts'
 import type { Placement } from '../placement/placement.ts'
-import type { ShardFacts } from '../placement/state/context.ts'
+import type { ListedInstance, ShardFacts } from '../placement/state/context.ts'
 import type { InventoryChange } from '../placement/state/inventory-change.ts'
 import type { PlacementRing } from '../placement/state/placement-ring.ts'
 import type { AllocationBody } from '../records/allocation.ts'
@@ -112,12 +112,15 @@ export class Shards implements ShardFacts {
     return this.exchange?.missingHosts(job) ?? []
   }
 
-  missingSlots(job: JobId): ReadonlyMap<number, Stamp> {
-    const listed = this.missingHosts(job).flatMap((host) => this.use().lists.entries(job, host))
-    const slots = new Map<number, Stamp>()
-    for (const { slot, stamp, flags } of listed)
-      if (flags & instanceFlags.live) slots.set(slot, Math.max(stamp, slots.get(slot) ?? 0))
-    return slots
+  missingInstances(job: JobId): readonly ListedInstance[] {
+    return this.missingHosts(job).flatMap((member) =>
+      this.use()
+        .lists.entries(job, member)
+        .filter(({ flags }) => flags !== 0)
+        .map(({ slot, stamp, flags }) => {
+          return { member, slot, stamp, isLive: (flags & instanceFlags.live) !== 0 }
+        }),
+    )
   }
 
   collect(job: JobId, now: Millis): void {

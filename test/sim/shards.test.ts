@@ -1,78 +1,16 @@
 /** With shards, a few nodes hold the allocations of a job, and its hosts remain the source of truth. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import { divergences } from '../../sim/checker/convergence.ts'
 import { shardFindings } from '../../sim/checker/shards.ts'
 import { follow } from '../../sim/machine/readers.ts'
-import { healthyAfter } from '../../sim/machine/task-life.ts'
 import { Barrier } from '../../sim/network/network.ts'
-import { Simulator } from '../../sim/simulator/simulator.ts'
-import { startWarm } from '../../sim/simulator/warm-start.ts'
 import { sameAsFullCores } from './quiet/full-cores.ts'
+import { allocationsAt, Cluster, second, tasks, tasksOn } from './sharded-cluster.ts'
 
 const shards = suite('sim/shards')
-const second = 1_000_000
-const tasks = [{ name: 'main', process: { command: ['x'] }, resources: { cpu: 50, memory: 64 } }]
-
-class Cluster extends Simulator {
-  isLost = (_from, _to, _message) => false
-
-  constructor({ holders = 2, ...options } = {}) {
-    super({ seed: 1, members: 10, encode: true, ...options })
-    for (const { id, network, runtime } of this.machines) {
-      runtime.failedPpm = 0
-      const send = network.send.bind(network)
-      network.send = (to, message) => this.isLost(id, to, message) || send(to, message)
-    }
-    startWarm(this)
-    this.run(2 * second)
-    if (holders !== null) assert.ok(this.setHolders(holders).ok)
-  }
-
-  ask(command) {
-    const replies = []
-    this.up()[0].request({ copies: null, ...command }, (reply) => replies.push(reply))
-    this.run(second)
-    return replies[0]
-  }
-
-  setHolders(holders) {
-    return this.ask({ type: 'set-shard-holders', holders })
-  }
-
-  submit(fields = {}, seconds = 20) {
-    const spec = { id: 'web', count: 6, tasks, ...fields }
-    const reply = this.ask({ type: 'submit-job', spec, mode: 'upsert', ifMatch: null })
-    assert.ok(reply.ok, JSON.stringify(reply))
-    this.run(seconds * second)
-  }
-
-  holders(job = 'web') {
-    return this.machinesOf(this.up()[0].core.view().holdersOf(job))
-  }
-
-  /** The nodes that have allocations of other nodes. */
-  informed() {
-    const isInformed = (machine) =>
-      allocationsAt(machine).some(({ member }) => member !== machine.id)
-    return this.up().filter(isInformed)
-  }
-
-  assertAtRest() {
-    assert.equal([...divergences(this), ...shardFindings(this)], [])
-  }
-}
-
-function allocationsAt({ core }) {
-  return core.view().allocations({ job: 'web' })
-}
 
 function idsOf(machines) {
   return machines.map(({ id }) => id).sort()
-}
-
-function tasksOn(machines) {
-  return machines.flatMap(({ runtime }) => runtime.running()).length
 }
 
 for (const members of [10, 60])
@@ -111,36 +49,6 @@ shards('holders are in different racks, and in each site', () => {
     assert.equal(places.sort(), ['edge r1', 'main r0', 'main r1'])
   }
 })
-
-function taskVersion(name, healthyAfterMs = 0) {
-  const env = { VERSION: name, [healthyAfter]: String(healthyAfterMs) }
-  return [{ ...tasks[0], env, checks: [{ type: 'command', command: ['x'] }] }]
-}
-
-function healthyInstances(cluster) {
-  const all = allocationsAt(cluster.holders()[0])
-  return all.filter(({ state, body }) => state === 'running' && body.healthy)
-}
-
-const stuckUpdates = {
-  'its first update': { earlier: ['a'], parallel: 1 },
-  'a later update': { earlier: ['a', 'b'], parallel: 1 },
-  'an update of all slots at once': { earlier: ['a'], parallel: 10 },
-}
-for (const [name, { earlier, parallel }] of Object.entries(stuckUpdates))
-  shards(`slots that are lost with all holders during ${name} get the stable version`, () => {
-    const cluster = new Cluster()
-    const submit = (tasks, update, seconds) => cluster.submit({ count: 10, tasks, update }, seconds)
-    for (const version of earlier) submit(taskVersion(version), { parallel: 10 }, 30)
-    submit(taskVersion('stuck', 3_600_000), { parallel }, 5)
-    assert.ok(tasksOn(cluster.holders()) > 1)
-    for (const machine of cluster.holders()) machine.powerOff()
-    cluster.run(30 * second)
-    assert.is(healthyInstances(cluster).length, 10)
-    // The lists of the lost hosts remain, and must not bring the stable version back.
-    submit(taskVersion('fixed'), { parallel: 10, order: 'stop-first' }, 60)
-    assert.is(healthyInstances(cluster).filter(({ isCurrent }) => isCurrent).length, 10)
-  })
 
 for (const seconds of [0, 20])
   shards(

@@ -23,6 +23,15 @@ export interface Written {
   readonly shard?: number | undefined
 }
 
+/** What a host's list says about an allocation. */
+export interface ListedInstance {
+  readonly member: MemberId
+  readonly slot: number
+  /** Of its last record. */
+  readonly stamp: Stamp
+  readonly isLive: boolean
+}
+
 /** See protocol/shards/. */
 export interface ShardFacts {
   /** Whether any record may be sharded. */
@@ -39,8 +48,8 @@ export interface ShardFacts {
   want(jobs: readonly JobId[], now: Millis): void
   /** The hosts that have listed records of the job which this node lacks. */
   missingHosts(job: JobId): readonly MemberId[]
-  /** The slots in which those hosts list a live instance, each with the stamp of its last record. */
-  missingSlots(job: JobId): ReadonlyMap<number, Stamp>
+  /** The instances of the job that those hosts list, and that have not ended. */
+  missingInstances(job: JobId): readonly ListedInstance[]
   /** Fetches such records from now on, while this node is the job's steward. */
   collect(job: JobId, now: Millis): void
 }

@@ -437,7 +437,7 @@ export class Evaluator {
       stopping: this.stops,
       missing: missingOf(job) ?? awaited ?? (quarantine && reasonOf(quarantine)),
       fallbackMissing: missingOf(fallbackOf(job)),
-      lostSlots: fallbackOf(job) && context.shards?.().missingSlots(job.id),
+      unseen: context.shards?.().missingInstances(job.id),
       end: endOfBatch(job, (time) => now >= context.toNow(time)),
       hasUsedVolumes: inventory.volumes.areUsed(job.id),
       isWaiting: this.#init.blocked.has(job.id),

@@ -1,5 +1,5 @@
 /** The plan for one job: what its steward wants to start, replace, stop and wait for. `reconcile` makes it. */
-import type { AllocationId, MemberId, Millis, Stamp } from '../../base/id.ts'
+import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
 import type { Reason, ReasonWith } from '../../records/reasons.ts'
 import type { BatchEnd } from '../job/batch-end.ts'
 import type { AwaitedJob } from '../job/dependencies.ts'
@@ -7,6 +7,7 @@ import type { MissingDocument } from '../job/documents.ts'
 import type { Job } from '../job/job.ts'
 import type { SecurityViolation } from '../job/security-level.ts'
 import type { QuarantineReason } from '../quarantine/rules.ts'
+import type { ListedInstance } from '../state/context.ts'
 import type { MemberRecords } from '../state/duplicate.ts'
 import type { MemberStatus } from '../state/member-status.ts'
 import type { Placed } from '../state/placed.ts'
@@ -37,8 +38,8 @@ export interface ReconcileInput {
   readonly missing?: Missing | undefined
   /** The same of the version that the job falls back to. */
   readonly fallbackMissing?: Missing | undefined
-  /** The slots whose instance was lost together with all holders of its record, with that record's stamp. */
-  readonly lostSlots?: ReadonlyMap<number, Stamp> | undefined
+  /** Instances on absent hosts whose records were lost with all holders of the job's shard. */
+  readonly unseen?: readonly ListedInstance[] | undefined
   /** Set if the job is a batch that goes no further. */
   readonly end?: BatchEnd | undefined
   /** True if an instance of the job was healthy with a volume that is still there. */

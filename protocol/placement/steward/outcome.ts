@@ -6,6 +6,7 @@
  */
 
 import { type Millis, millisOf } from '../../base/id.ts'
+import { clamp } from '../../base/integer.ts'
 import { isLive, isProven, troubleOf } from '../../records/allocation.ts'
 import type { Outcome } from '../../records/deployment.ts'
 import { durationMs } from '../../records/job/duration.ts'
@@ -101,14 +102,26 @@ function describeUnready({ spec }: Job, { body }: Unready): Reason {
 }
 
 /** Until when one more slot has to get a healthy instance. Undefined while nobody waits for that. */
-export function progressDeadline(job: Job, allocations: readonly Placed[]): Millis | undefined {
+export function progressDeadline({
+  job,
+  allocations,
+  unseen = [],
+}: ReconcileInput): Millis | undefined {
   if (!isUnderWay(job) || job.deployment?.isPaused || job.spec.update.partition) return undefined
   const proven = allocations.filter(({ body }) => isCurrent(job, body) && isProven(body))
-  const provenAt = proven.map(({ body }) => millisOf(body.createdStamp) + minHealthyMs(job.spec))
+  const provenAt = proven.map((placed) => provenAtOf(job, placed))
+  // The last progress may have been that of an instance whose record is lost.
+  const unseenAt = unseen.map(({ stamp }) => millisOf(stamp))
   const changedAt = job.deployment?.changedAt ?? 0
   // A version that came while the job slept has its time from when that was woken.
   const live = allocations.filter(({ body }) => isLive(body.state))
   const wokenAt = millisOf(Math.min(scaledAt(job), ...live.map(({ body }) => body.createdStamp)))
-  const since = Math.max(millisOf(job.stamp), changedAt, wokenAt, ...provenAt)
+  const since = Math.max(millisOf(job.stamp), changedAt, wokenAt, ...provenAt, ...unseenAt)
   return since + progressDeadlineMs(job.spec)
+}
+
+/** Usually the proof was the last change of the record. A later change must not postpone the deadline without end. */
+function provenAtOf({ spec }: Job, { body, stamp }: Placed): Millis {
+  const soonest = millisOf(body.createdStamp) + minHealthyMs(spec)
+  return clamp(millisOf(stamp), soonest, soonest + durationMs(spec.update.healthyDeadline))
 }

@@ -9,6 +9,7 @@
  * Allocations past `count`, and those of deleted jobs, are stopped by their own members. Everyone can see that they
  * have to end, so that needs no steward.
  */
+
 import { earliest } from '../../base/deadline.ts'
 import { type Millis, millisOf } from '../../base/id.ts'
 import { isEnded, isLive, isProven } from '../../records/allocation.ts'
@@ -22,6 +23,7 @@ import type { AllocationToStop, JobPlan, ReconcileInput } from './job-plan.ts'
 import { findOutcome, firstUnready, progressDeadline } from './outcome.ts'
 import { planMoves, planRollout } from './rollout.ts'
 import { takeTurns } from './turns.ts'
+import { UnseenInstances } from './unseen.ts'
 import { failureOf, type SlotView, viewSlot, waiting } from './verdict.ts'
 
 /** Instances that started together prove themselves within this time, and their records arrive. */
@@ -32,14 +34,15 @@ export function reconcile(input: ReconcileInput): JobPlan {
   const stop: AllocationToStop[] = []
   const bySlot = slotsOf(input)
   const trial = bySlot.findIndex((placed) => failureOf(job, placed) !== undefined)
-  const facts = { ...input, trialSlot: trial < 0 ? undefined : trial }
+  const unseenInstances = new UnseenInstances(input)
+  const facts = { ...input, unseenInstances, trialSlot: trial < 0 ? undefined : trial }
   const views = bySlot.map((placed, slot) => viewSlot(slot, placed, facts, stop))
   const slots = takeTurns(afterOldOnes(views, input), input)
   const present = input.allocations.filter(({ member }) => input.statusOf(member).type !== 'lost')
   const isTried = areCanariesHealthy(job, present)
   const rollout = planRollout(job, slots, { isWaiting: input.isWaiting ?? false, isTried })
   const verdicts = slots.map((each) => each.verdict)
-  const progressBy = isTried ? undefined : progressDeadline(job, input.allocations)
+  const progressBy = isTried ? undefined : progressDeadline(input)
   const unready = firstUnready(job, present)
   const wait = verdicts.flatMap((each) => (each.type === 'wait' ? [each.wait] : []))
   const proof = findProof(input, slots)
@@ -63,6 +66,7 @@ export function reconcile(input: ReconcileInput): JobPlan {
       proofAt,
       unready?.failsAt,
       endOfDoubts(bySlot, input),
+      unseenInstances.reviewAt,
       ...wait.map((each) => each.until),
     ),
   }

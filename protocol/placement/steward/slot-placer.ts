@@ -187,7 +187,7 @@ export class SlotPlacer {
     const all: readonly Wanted[] = [...place, ...replace]
     const changing = place.filter((each) => each.isChanging)
     if (changing.length > 0 && changing.length < all.length) {
-      const result = this.#placeAll(changing, evaluation)
+      const result = this.#placeByVersion(changing, evaluation)
       if (result.waiting === undefined) return { ...result, isUnfinished: true }
     }
     const asked = this.#pending.slotsOf(evaluation.job.id)

@@ -202,12 +202,12 @@ export class Steward {
     return this.#holdOff.until(job, now) ?? this.#init.isolation.ofJob(job, now)?.reviewAt
   }
 
-  /** A missing record is no missing instance, unless its host is lost. */
+  /** A host that is present will send its records. For an absent one, its list has to do (unseen.ts). */
   #lacksRecords(job: Job, now: Millis): boolean {
     const hosts = this.#init.context.shards?.().missingHosts(job.id) ?? []
     if (hosts.length === 0) return false
     const statusOf = this.evaluator.statuses(job, now)
-    return hosts.some((host) => statusOf(host).type !== 'lost')
+    return hosts.some((host) => ['here', 'suspect'].includes(statusOf(host).type))
   }
 
   onScheduleTimeMoved(now: Millis): void {

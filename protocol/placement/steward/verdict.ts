@@ -31,6 +31,7 @@ import type {
   Wait,
   WaitReason,
 } from './job-plan.ts'
+import type { UnseenInstances } from './unseen.ts'
 
 export type Verdict =
   /** `trial` is a new version that runs in the slot as well, but serves nobody. */
@@ -63,6 +64,7 @@ export interface SlotView {
 }
 
 export interface JobFacts extends ReconcileInput {
+  readonly unseenInstances: UnseenInstances
   /** The first slot in which the current version has failed. It is tried again only there. */
   readonly trialSlot: number | undefined
 }
@@ -151,6 +153,8 @@ function judge(facts: SlotAllocations, input: JobFacts, stop: AllocationToStop[]
   if (asked.has(slot)) return waiting(slot, 'asked')
   if (live.length > 0) return judgeLive(facts, input, stop)
   if (remaining.length > 0) return waitingForEnd(facts, input)
+  const awayUntil = input.unseenInstances.awayUntil(slot)
+  if (awayUntil !== undefined) return waiting(slot, 'away', awayUntil)
   const failed = failedForGood(job, placed, (each) => statusOf(each.member).type === 'lost')
   if (failed !== undefined) return { type: 'failed', slot, placed: failed }
   return judgeEmpty(facts, input)
@@ -180,8 +184,9 @@ function judgeLive(facts: SlotAllocations, input: JobFacts, stop: AllocationToSt
   const live = believed.length > 0 ? believed : facts.live
   const winner = winnerOf(job, live, records)!
   const isHere = (each: Placed): boolean => statusOf(each.member).type === 'here'
-  const isCertain = believed.length > 0 && input.unconfirmedUntil?.(winner) === undefined
-  if (isHere(winner) && isCertain) stop.push(...losersOf(winner, live.filter(isHere), input))
+  const isCertain = (each: Placed): boolean =>
+    isHere(each) && believed.length > 0 && input.unconfirmedUntil?.(each) === undefined
+  if (live.length > 1) stop.push(...surplusOf(winner, live.filter(isHere), isCertain, input))
   const chosen = isHere(winner) ? winner : (winnerOf(job, live.filter(isHere), records) ?? winner)
   const memberStatus = statusOf(chosen.member)
   if (memberStatus.type !== 'here' && isChangingHands(job, facts))
@@ -305,6 +310,24 @@ function isStoppingNew(job: Job, { body }: Placed): boolean {
   return body.state === 'stopping' && isCurrent(job, body)
 }
 
+/** The old instances of a slot stay while a new version is tried there. But one of them is enough. */
+function surplusOf(
+  winner: Placed,
+  here: readonly Placed[],
+  isCertain: (placed: Placed) => boolean,
+  input: JobFacts,
+): AllocationToStop[] {
+  const { job, records } = input
+  const losers = isCertain(winner) ? losersOf(winner, here, input) : []
+  const fallback = fallbackOf(job)
+  if (fallback === undefined || !isCurrent(job, winner.body)) return losers
+  const old = here.filter(
+    (each) => isCurrent(fallback, each.body) && !losers.some(({ placed }) => placed === each),
+  )
+  const kept = winnerOf(job, old, records)
+  return kept !== undefined && isCertain(kept) ? [...losers, ...losersOf(kept, old, input)] : losers
+}
+
 function losersOf(
   winner: Placed,
   here: readonly Placed[],
@@ -403,9 +426,9 @@ function versionForEmpty(slot: number, placed: readonly Placed[], input: JobFact
 }
 
 /** False for a new slot, and for one whose last allocation was stopped on purpose. */
-function hasLost(slot: number, last: Placed | undefined, { lostSlots }: JobFacts): boolean {
+function hasLost(slot: number, last: Placed | undefined, { unseenInstances }: JobFacts): boolean {
   if (last !== undefined && !wasRetired(last.body)) return true
-  return (lostSlots?.get(slot) ?? 0) > (last?.body.createdStamp ?? 0)
+  return unseenInstances.lostStamp(slot) > (last?.body.createdStamp ?? 0)
 }
 
 /**
@@ -427,7 +450,8 @@ function giveBackBeside(
   if (!hasLost(slot, old, input)) return
   // Above a partition, the slot may have left the old version long ago.
   const isEarlierNew = (each: Placed): boolean => each !== trial && isCurrent(job, each.body)
-  if (job.spec.update.partition && placed.some(isEarlierNew)) return
+  const mayHaveLeft = placed.some(isEarlierNew) || input.unseenInstances.lostStamp(slot) > job.stamp
+  if (job.spec.update.partition && mayHaveLeft) return
   const failure = failureOf(fallback, placed)
   if (failure !== undefined && now < failure.retryAt) return
   return { type: 'place', slot, failures: failure?.failures ?? 0, isFallback: true, trial }
