@@ -114,7 +114,7 @@ export interface AllocationBody {
   readonly isStandby?: boolean
   /** It was healthy once and then was not any more. Older agents do not write it. */
   readonly wasHealthy?: boolean
-  /** It was proven when it was stopped. Older agents do not write it. */
+  /** It was proven before it was stopped or became unhealthy. Older agents do not write it. */
   readonly wasProven?: boolean
   /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
   readonly isStrict?: boolean

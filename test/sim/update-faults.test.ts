@@ -102,6 +102,37 @@ updates('the progress deadline counts from when an instance became stable', () =
   assert.is(service.count('b'), 10)
 })
 
+updates('a short readiness failure does not undo the progress of an update', () => {
+  const service = new Service({ holders: null, fields: { count: 3 } })
+  service.deploy('b', 60, { progressDeadline: '135s' }, 136)
+  const host = service.up().find((machine) => service.instances([machine]).includes('0b'))
+  const { body } = host.core
+    .view()
+    .allocations({ member: host.id })
+    .find(({ isCurrent, body }) => isCurrent && body.slot === 0)
+  const check = { type: 'check-reported', allocation: body.id, task: 'main', check: 0, output: '' }
+  for (const passing of [false, true]) {
+    host.receive({ ...check, passing })
+    service.run(0.5 * second)
+  }
+  service.run(180 * second)
+  assert.equal(service.instances(), ['0b', '1b', '2b'])
+})
+
+for (const holders of [null, 2])
+  updates(`stop-all-first waits for hosts that are away, holders ${holders}`, () => {
+    const service = new Service({ holders, fields: { lostAfter: '1m' } })
+    const away = holders === null ? service.machines.slice(1, 4) : service.holders()
+    assert.ok(tasksOn(away) > 0)
+    for (const machine of away) machine.powerOff()
+    service.run(10 * second)
+    const before = service.instances()
+    service.deploy('b', 0, { order: 'stop-all-first', parallel: 10 }, 30)
+    assert.equal(service.instances(), before)
+    service.run(60 * second)
+    assert.equal([service.count('a'), service.count('b')], [0, 10])
+  })
+
 updates('a paused update gives an emptied slot the stable version while another slot waits', () => {
   const task = { resources: { cpu: 3000, memory: 64 }, stopDelay: '10s' }
   const service = new Service({ holders: null, fields: { count: 11 }, task })

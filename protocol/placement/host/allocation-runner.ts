@@ -393,7 +393,7 @@ export class AllocationRunner implements Owner {
       this.#change(healthy ? { healthy } : { healthy, wasHealthy: true })
     const isStandby = this.#tasks.isStandby
     if (isStandby !== (this.#body.isStandby ?? false)) this.#change({ isStandby })
-    if (this.isStopping && this.#body.proven) this.#change({ wasProven: true })
+    if (this.#body.proven && (this.isStopping || !proven)) this.#change({ wasProven: true })
     if (!this.#isBatch && proven !== this.#body.proven) this.#change({ proven })
     if (!this.#isBatch && proven && this.#body.nodeLosses !== undefined) {
       const { nodeLosses: _, ...cleared } = this.#body

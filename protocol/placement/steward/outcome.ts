@@ -108,7 +108,10 @@ export function progressDeadline({
   unseen = [],
 }: ReconcileInput): Millis | undefined {
   if (!isUnderWay(job) || job.deployment?.isPaused || job.spec.update.partition) return undefined
-  const proven = allocations.filter(({ body }) => isCurrent(job, body) && isProven(body))
+  const proven = allocations.filter(
+    ({ body }) =>
+      isCurrent(job, body) && (isProven(body) || (body.wasProven && isLive(body.state))),
+  )
   const provenAt = proven.map((placed) => provenAtOf(job, placed))
   // The last progress may have been that of an instance whose record is lost.
   const unseenAt = unseen.map(({ stamp }) => millisOf(stamp))

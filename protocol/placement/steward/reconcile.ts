@@ -16,7 +16,7 @@ import { isEnded, isLive, isProven } from '../../records/allocation.ts'
 import type { Reason } from '../../records/reasons.ts'
 import { areCanariesHealthy, hasCanaries } from '../job/deployment.ts'
 import { isCurrent } from '../job/job.ts'
-import { isNotedAsProven } from '../job/proven-version.ts'
+import { fallbackOf, isNotedAsProven } from '../job/proven-version.ts'
 import type { Placed } from '../state/placed.ts'
 import { awaitMissing } from './awaited.ts'
 import type { AllocationToStop, JobPlan, ReconcileInput } from './job-plan.ts'
@@ -37,7 +37,7 @@ export function reconcile(input: ReconcileInput): JobPlan {
   const unseenInstances = new UnseenInstances(input)
   const facts = { ...input, unseenInstances, trialSlot: trial < 0 ? undefined : trial }
   const views = bySlot.map((placed, slot) => viewSlot(slot, placed, facts, stop))
-  const slots = takeTurns(afterOldOnes(views, input), input)
+  const slots = takeTurns(afterAbsentOldOnes(afterOldOnes(views, input), input), input)
   const present = input.allocations.filter(({ member }) => input.statusOf(member).type !== 'lost')
   const isTried = areCanariesHealthy(job, present)
   const rollout = planRollout(job, slots, { isWaiting: input.isWaiting ?? false, isTried })
@@ -101,6 +101,28 @@ function afterOldOnes(views: SlotView[], input: ReconcileInput): SlotView[] {
   return views.map((view) =>
     view.verdict.type === 'place' ? { ...view, verdict: waiting(view.slot, 'stopping') } : view,
   )
+}
+
+/**
+ * With `stop-all-first` for all slots at once, versions never overlap. So the update waits while an old instance may
+ * still run on a host that is away.
+ */
+function afterAbsentOldOnes(views: SlotView[], input: ReconcileInput): SlotView[] {
+  const { job, allocations, unseen = [], statusOf } = input
+  const { order, parallel } = job.spec.update
+  if (order !== 'stop-all-first' || parallel < job.count) return views
+  const old = allocations.filter(({ body }) => !isCurrent(job, body) && !isEnded(body.state))
+  // A list does not tell the version.
+  const mayBeOld = old.length > 0 || fallbackOf(job) !== undefined ? unseen : []
+  const statuses = [...old, ...mayBeOld].map(({ member }) => statusOf(member))
+  const until = earliest(...statuses.map((each) => (each.type === 'away' ? each.until : undefined)))
+  if (until === undefined) return views
+  return views.map((view) => {
+    const { slot, verdict } = view
+    const isUpdate =
+      (verdict.type === 'place' || verdict.type === 'outdated') && !verdict.isFallback
+    return isUpdate ? { ...view, verdict: waiting(slot, 'away', until) } : view
+  })
 }
 
 function slotsOf({ job, allocations }: ReconcileInput): Placed[][] {
