@@ -7,6 +7,7 @@ import type { BegunTask, TaskWatcher } from '../machine/task-watcher.ts'
 
 interface Start {
   readonly life: number
+  readonly askedUs: number
   readonly atUs: number
   /** An earlier agent had started it, too. */
   readonly isRevival: boolean
@@ -18,15 +19,21 @@ const marginUs = 2_000_000
 export class ReturnChecker implements TaskWatcher {
   readonly #violations: string[]
   readonly #starts = new Map<AllocationId, Start>()
+  readonly #askedUs = new Map<AllocationId, number>()
 
   constructor(violations: string[]) {
     this.#violations = violations
   }
 
+  onStartAsked({ nowUs }: Machine, { allocation }: BegunTask): void {
+    this.#askedUs.set(allocation, nowUs)
+  }
+
   onBegun({ life, nowUs }: Machine, { allocation }: BegunTask): void {
     const last = this.#starts.get(allocation)
+    const askedUs = this.#askedUs.get(allocation) ?? nowUs
     if (last?.life !== life)
-      this.#starts.set(allocation, { life, atUs: nowUs, isRevival: last !== undefined })
+      this.#starts.set(allocation, { life, askedUs, atUs: nowUs, isRevival: last !== undefined })
   }
 
   onStopAsked({ id, core, nowUs, life, runtime }: Machine, { allocation }: StopTask): void {
@@ -41,7 +48,9 @@ export class ReturnChecker implements TaskWatcher {
     const own = this.#starts.get(allocation)
     const other = this.#starts.get(reason.allocation)
     // One that has not run since its own node returned is no healthy replacement.
-    if (own?.life !== life || !other?.isRevival || other.atUs < own.atUs + marginUs) return
+    if (own?.life !== life || !other?.isRevival) return
+    // If both have died, the one that was revived first may win, however long its pull takes.
+    if ((own.isRevival ? other.askedUs : other.atUs) < own.atUs + marginUs) return
     const winner = view.allocation(reason.allocation)?.body
     if (winner === undefined || winner.createdStamp > body.createdStamp) return
     // These are better reasons to prefer the other instance.
