@@ -163,7 +163,7 @@ function rankOf(
     hasToLeave(job, member, records) ? 1 : 0,
     records.networking.isOutdated(job, placed) ? 1 : 0,
     hasLostTasks(body) ? 1 : 0,
-    isRevivedLater(body, live) ? 1 : 0,
+    revivalRank(body, live),
     live.some((other) => isSucceededBy(body, other.body)) ? 1 : 0,
     policyRank(job.spec.onHeal, member, body, records),
     clockwiseDistance(keyOfSlot(job.id, body.slot), member, points),
@@ -185,9 +185,11 @@ function hasLostTasks({ runningSince, tasks }: AllocationBody): boolean {
   return runningSince !== null && tasks.length > 0 && !isUp
 }
 
-function isRevivedLater({ revivedStamp }: AllocationBody, live: readonly Placed[]): boolean {
-  if (revivedStamp === undefined) return false
-  return live.some(({ body }) => (body.revivedStamp ?? body.createdStamp) < revivedStamp)
+/** Two revived allocations keep their order, also beside a third that is older than both and loses anyway. */
+function revivalRank({ revivedStamp }: AllocationBody, live: readonly Placed[]): number {
+  if (revivedStamp === undefined) return 0
+  const isLater = live.some(({ body }) => (body.revivedStamp ?? body.createdStamp) < revivedStamp)
+  return isLater ? revivedStamp : 0
 }
 
 function policyRank(

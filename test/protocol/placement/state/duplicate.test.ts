@@ -158,4 +158,13 @@ duplicates('a new version that has lost its lease gives way to the old one that 
   assert.is(winnerOf(strict, [stalled, starting], records), stalled)
 })
 
+duplicates('of two revived instances the first wins, also beside one of another version', () => {
+  const live = [
+    placed('a', { createdStamp: 1, revivedStamp: 9 }),
+    placed('b', { createdStamp: 3, revivedStamp: 5 }),
+  ]
+  for (const others of [[], [placed('c', { createdStamp: 2, specHash: 'old' })]])
+    assert.is(winnerOf(job('keep-original'), [...live, ...others], records).member, 'b')
+})
+
 duplicates.run()
