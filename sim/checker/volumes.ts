@@ -58,6 +58,8 @@ interface Tracked {
   /** As its own member wrote it last. */
   body?: VolumeBody
   stamp?: Stamp
+  /** Its last record as a trial, while only its own disk has a later one. */
+  trial?: { readonly body: VolumeBody; readonly untilUs: number } | undefined
   directory?: Directory
   /** That of the newest record that deletes or recovers it. */
   deletionStamp?: Stamp
@@ -121,6 +123,7 @@ export class VolumeChecker implements VolumeWatcher {
       const body = kinds.volume.read(record.body)
       if (body === undefined) continue
       const volume = this.#track(owner, id)
+      this.#noteEndOfTrial(volume, body, member)
       // What a member writes while its disk is full is only on the disks of others.
       const isNews = this.#machineOf(volume).disk.isFull && record.stamp > (volume.stamp ?? 0)
       if (owner !== member && !isNews) continue
@@ -132,8 +135,21 @@ export class VolumeChecker implements VolumeWatcher {
 
   onRolledBack(member: MemberId, copiedUs: number): void {
     this.rollbacks.onRolledBack(member, copiedUs)
-    for (const volume of this.#volumes.values())
-      if (volume.member === member && volume.slot !== undefined) volume.slot.isRolledBack = true
+    for (const volume of this.#volumes.values()) {
+      if (volume.member !== member || volume.slot === undefined) continue
+      volume.slot.isRolledBack = true
+      if (volume.trial === undefined || volume.trial.untilUs <= copiedUs) continue
+      // No disk knows any more that it was used or restored.
+      volume.body = volume.trial.body
+      volume.isRestored = false
+    }
+  }
+
+  #noteEndOfTrial(volume: Tracked, body: VolumeBody, at: MemberId): void {
+    if (isTrial(body)) return
+    if (at !== volume.member) volume.trial = undefined
+    else if (volume.body !== undefined && isTrial(volume.body))
+      volume.trial = { body: volume.body, untilUs: this.#simulator.nowUs }
   }
 
   onStopRequest(member: MemberId, request: StopRequest): void {
