@@ -118,6 +118,8 @@ export interface AllocationBody {
   readonly wasProven?: boolean
   /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
   readonly isStrict?: boolean
+  /** The newest version without leases that its host knew when it got its lease. Older agents do not write this. */
+  readonly convertedFrom?: string | null
   /** The voter lists on which its lease depends. Older agents do not write it. */
   readonly voters?: LeaseVoters
   /** The slot that gets its room, if it was stopped for another job. That is no failure. */
@@ -336,6 +338,7 @@ const allocationFields: Schema<AllocationBody> = object(
     wasHealthy: optional(boolean()),
     wasProven: optional(boolean()),
     isStrict: optional(boolean()),
+    convertedFrom: optional(nullable(text({ min: 1, max: 32 }))),
     voters: optional(leaseVotersSchema),
     preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
     succeeds: optional(successionSchema),

@@ -119,8 +119,10 @@ export class AllocationRunner implements Owner {
   }
 
   /** From now on its record says that it needs a lease, and from which voters. */
-  needLease(voters: LeaseVoters | undefined): void {
+  needLease(voters: LeaseVoters | undefined, convertedFrom: AllocationBody['convertedFrom']): void {
     if (!this.#body.isStrict) this.#change({ isStrict: true })
+    if (convertedFrom !== undefined && convertedFrom !== this.#body.convertedFrom)
+      this.#change({ convertedFrom })
     if (voters !== undefined && voters !== this.#body.voters) this.#change({ voters })
   }
 

@@ -16,8 +16,9 @@ export function reviewLease(
 ): Lease | undefined {
   const { body, spec } = runner
   if (!body.isStrict && !isStrict(spec ?? {}) && !leases.isRequired(body)) return undefined
-  runner.needLease(leases.votersOf(body, leases.timeAt(now)))
-  const lease = leases.review(runner.body, runner.mayRun || runner.isStopping, leases.timeAt(now))
+  const time = leases.timeAt(now)
+  runner.needLease(leases.votersOf(body, time), leases.convertedFrom(body, time))
+  const lease = leases.review(runner.body, runner.mayRun || runner.isStopping, time)
   if (lease.type === 'held') runner.hold(now)
   else if (lease.type === 'waiting') runner.hold(now + 1, noLease(lease.because))
   else runner.stop({ state: 'complete', reason: noLease(lease.because) }, now)

@@ -11,7 +11,7 @@ import type { JobBody } from '../../records/job/job.ts'
 import { kinds } from '../../records/kinds.ts'
 import { isCurrent, type Job, jobVersion } from '../job/job.ts'
 import { isStrict } from '../job/strict.ts'
-import type { PlacementContext } from '../state/context.ts'
+import type { PlacementContext, Written } from '../state/context.ts'
 import { isDecommissioned, isGoneForGood, mayReturn } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
@@ -94,32 +94,76 @@ export function predatesConversion(body: AllocationBody, facts: ConversionFacts)
   return plain !== undefined && plain.stamp > body.createdStamp && isUnconverted(body, facts)
 }
 
+interface KnownVersion extends JobBody {
+  readonly version: string
+  readonly stamp: Stamp
+}
+
 /** The newest comes first. */
-function versionsOf(job: JobId, { context }: ConversionFacts): (JobBody & { stamp: Stamp })[] {
-  return [...(context.versions?.(kinds.spec.key(job)) ?? [])].flatMap(({ body, stamp }) => {
-    const version = kinds.spec.read(body)
-    return version === undefined ? [] : { ...version, stamp }
+function versionsOf(job: JobId, { context }: ConversionFacts): KnownVersion[] {
+  return [...(context.versions?.(kinds.spec.key(job)) ?? [])].flatMap((written) => {
+    const body = kinds.spec.read(written.body)
+    return body === undefined
+      ? []
+      : { ...body, version: nameOf(written, body), stamp: written.stamp }
   })
 }
 
-/** Whether the job has had a version without leases, and no strict instance has run in the slot since. */
-function isUnconverted({ job, slot }: Slot, facts: ConversionFacts): boolean {
-  const { context, inventory } = facts
-  const proven = context.read(kinds.proven.key(job))
+function nameOf({ author, counter }: Written, { generation }: JobBody): string {
+  return jobVersion(generation, author, counter)
+}
+
+/** The newest version without leases, which may be known only as the stable one. */
+export function lastPlainVersion(job: JobId, facts: ConversionFacts): KnownVersion | undefined {
+  const proven = facts.context.read(kinds.proven.key(job))
   const provenBody = kinds.proven.read(proven?.body ?? null)
   const versions = versionsOf(job, facts)
   if (provenBody !== undefined) versions.push({ ...provenBody, stamp: proven!.stamp })
-  const plain = versions.find(({ spec }) => !isStrict(spec))
+  return versions.find(({ spec }) => !isStrict(spec))
+}
+
+/** Whether the history shows that the version was written without knowledge of the plain one. */
+function isConcurrent(version: string, plain: KnownVersion, { context }: ConversionFacts): boolean {
+  const history = [...(context.versions?.(kinds.spec.key(plain.spec.id)) ?? [])]
+  const named = (name: string): Written | undefined =>
+    history.find((written) => {
+      const body = kinds.spec.read(written.body)
+      return body !== undefined && nameOf(written, body) === name
+    })
+  const wanted = named(plain.version)
+  let last = named(version)
+  if (wanted === undefined || last === undefined) return false
+  // The newest comes first, so a version follows the one that has replaced it.
+  for (const written of history)
+    if (written.author === last.replaces?.author && written.counter === last.replaces.counter) {
+      if (written === wanted) return false
+      last = written
+    }
+  return last.replaces !== undefined
+}
+
+/**
+ * Whether the job has had a version without leases, and no strict instance has run in the slot since. What has run
+ * behind a network partition does not count, because nobody was asked about a version that it did not know.
+ */
+function isUnconverted({ job, slot }: Slot, facts: ConversionFacts): boolean {
+  const { context, inventory } = facts
+  const plain = lastPlainVersion(job, facts)
   if (plain === undefined) return false
-  const isProvenSince =
-    provenBody !== undefined &&
-    isStrict(provenBody.spec) &&
-    !provenBody.isPartial &&
-    provenBody.generation > plain.generation
   const hasRunSince = ({ body }: Placed): boolean =>
-    body.isStrict === true && body.runningSince !== null && body.createdStamp > plain.stamp
+    body.isStrict === true &&
+    body.runningSince !== null &&
+    body.createdStamp > plain.stamp &&
+    (body.convertedFrom === undefined || body.convertedFrom === plain.version)
   const instances = ofSlot(inventory.allocationsOf(job), slot)
   if (instances.some(hasRunSince)) return false
+  const proven = kinds.proven.read(context.read(kinds.proven.key(job))?.body ?? null)
+  const isProvenSince =
+    proven !== undefined &&
+    isStrict(proven.spec) &&
+    !proven.isPartial &&
+    proven.generation > plain.generation &&
+    !isConcurrent(proven.version, plain, facts)
   // A version can prove itself while the node of one slot is away, and still runs the old one.
   return !isProvenSince || instances.some(({ body }) => !body.isStrict && !isEnded(body.state))
 }

@@ -22,6 +22,7 @@ import type { Answers } from './answers.ts'
 import {
   forgetHint,
   isOvertaken,
+  lastPlainVersion,
   membersToAsk,
   predatesConversion,
   waitsForMember,
@@ -129,6 +130,12 @@ export class Leases {
     const oldest = hasMovedOn ? generation : Math.min(generation, body.voters?.oldest ?? 0)
     const isSame = body.voters?.generation === generation && body.voters.oldest >= oldest
     return isSame ? body.voters : { generation, oldest }
+  }
+
+  /** What the allocation's record has to say about the conversion of its job. That is final once it has its lease. */
+  convertedFrom(body: AllocationBody, now: Millis): AllocationBody['convertedFrom'] {
+    if (this.#askedFor(body, now).others === undefined) return body.convertedFrom
+    return lastPlainVersion(body.job, this.#init)?.version ?? null
   }
 
   /** What the allocation may do now. With `cannotWait` its tasks may run already, or it is stopping. */

@@ -208,6 +208,35 @@ for (const count of [1, 3])
     )
   })
 
+for (const edits of [0, 1])
+  voters(
+    `a singleton that ran without knowing a plain version converts nothing, ${edits} edits`,
+    () => {
+      const agents = start([...'abcdefg'])
+      const [few, many] = [[...'fg'], [...'abcde']]
+      agents.network.partition(few, many)
+      agents.advance(20 * second)
+      agents.submit('f', { id: 'one', count: 0 })
+      agents.advance(second)
+      for (let edit = 0; edit <= edits; edit++) {
+        agents.submit('a', { ...singleton, labels: { edit: String(edit) } })
+        agents.advance(4 * leaseMs)
+      }
+      assert.is(agents.tasks().length, 1)
+      // g knows only the plain version, and may start it.
+      agents.network.healAll()
+      agents.network.partition(['g'], [...many, 'f'])
+      agents.advance(2 * leaseMs)
+      const { length } = agents.starts
+      agents.submit('a', { ...singleton, tasks: [{ name: 'main', process: { command: ['2'] } }] })
+      agents.advance(4 * leaseMs)
+      assert.is(agents.starts.length, length)
+      agents.network.healAll()
+      agents.advance(8 * leaseMs)
+      assert.equal([agents.starts.length, agents.tasks().length], [length + 1, 1])
+    },
+  )
+
 voters('a singleton that is reverted does not restart beside a partitioned canary', () => {
   const agents = start([...'abcde'], singleton)
   const [{ allocation }] = agents.starts
