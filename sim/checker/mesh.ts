@@ -105,7 +105,11 @@ export class MeshChecker implements TaskWatcher {
       const job = view.job(id)
       if ((host && blockAround(host)) === block || job?.spec.type !== 'service') return []
       if (job.spec.reservation !== undefined || this.#mayStand(job, slot)) return []
-      if (hasOnlyFailedVersion(job, view) && !view.allocation(allocation)?.isCurrent) return []
+      const known = view.allocation(allocation)
+      if (hasOnlyFailedVersion(job, view) && !known?.isCurrent) return []
+      // Its own version cannot start beside it, and the newest one may not replace it yet.
+      const isHeld = job.deployment?.state === 'paused' && !known?.isCurrent
+      if (isHeld && known?.body.isStrict && !stopsFirst(job)) return []
       return `${allocation} on ${machine.name} has ${host ?? 'no mesh address'}, and the node has ${block}`
     })
   }

@@ -80,6 +80,29 @@ held(
   },
 )
 
+held('a drain starts nothing beside a held instance of a singleton version', () => {
+  const service = new Service({}, 1)
+  const tasks = [{ name: 'main', ...good('2') }]
+  service.agents.submit('a', { id: 'web', count: 1, singleton: true, tasks })
+  service.advance(2 * minute)
+  service.submit(good('3'), { partition: 1 }, 1)
+  service.advance(minute)
+  const ids = () =>
+    service.agents
+      .core('a')
+      .view()
+      .allocations({ job: 'web' })
+      .map(({ body }) => body.id)
+  const before = ids()
+  const { member } = runningOf(service)[0]!
+  drain(service, member)
+  assert.equal([versionsOf(service), ids()], ['2', before])
+  service.submit(good('3'), {}, 1)
+  service.advance(2 * minute)
+  assert.is(versionsOf(service), '3')
+  assert.is.not(runningOf(service)[0]!.member, member)
+})
+
 held('a system job with `manual` changes only where its instance is stopped', () => {
   const service = new Service({}, 1)
   for (const version of ['1', '2']) {

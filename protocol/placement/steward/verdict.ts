@@ -228,9 +228,16 @@ function isWantedElsewhere({ member, body }: Placed, { volumes }: JobFacts['reco
 function isLeftBehind(placed: Placed, { job, records }: JobFacts): boolean {
   const fallback = fallbackOf(job)
   if (fallback === undefined || !isCurrent(fallback, placed.body)) return false
-  // Its own version could not start beside it, and the current one does not let it stop first. The update replaces it.
-  if (runsAlone(fallback.spec) && !stopsFirst(job)) return false
+  if (!canMoveAsFallback(job)) return false
   return records.isDraining(placed.member) || records.networking.isOutdated(fallback, placed)
+}
+
+/**
+ * False if the fallback version cannot start beside an old instance, and the current one does not let that stop first.
+ * Then only the update replaces it.
+ */
+function canMoveAsFallback(job: Job): boolean {
+  return stopsFirst(job) || !runsAlone(fallbackOf(job)?.spec ?? {})
 }
 
 function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Verdict {
@@ -251,7 +258,8 @@ function judgeOutdated(facts: SlotAllocations, old: Placed, input: JobFacts): Ve
       cause: causeToLeave(fallbackOf(job)!, old, records),
       isFallback: true,
     }
-  if ((isHeld(job, old.body) || movesDespitePause(job, old)) && isPushedOut(job, old, records)) {
+  const keepsVersion = isHeld(job, old.body) || movesDespitePause(job, old)
+  if (keepsVersion && isPushedOut(job, old, records) && canMoveAsFallback(job)) {
     const fallback = fallbackOf(job)
     const cause = causeToLeave(fallback ?? job, old, records)
     return {
