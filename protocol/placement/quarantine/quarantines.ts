@@ -274,8 +274,9 @@ export class Quarantines {
     if (job === undefined || fallbackOf(job) !== undefined || !isOfVersion(job, passed)) return
     for (const allocation of [...suspects!.keys()]) {
       const lost = inventory.allocation(allocation)
-      if (lost?.body.slot === passed.body.slot && beganAt(lost.body) < beganAt(passed.body))
-        this.#drop(id, allocation)
+      // It may be of a newer version, whose spec has not arrived yet.
+      if (lost?.body.slot !== passed.body.slot || !isOfVersion(job, lost)) continue
+      if (beganAt(lost.body) < beganAt(passed.body)) this.#drop(id, allocation)
     }
   }
 
