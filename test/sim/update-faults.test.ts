@@ -133,6 +133,17 @@ for (const holders of [null, 2])
     assert.equal([service.count('a'), service.count('b')], [0, 10])
   })
 
+updates('a manual update with stop-all-first does not wait for hosts that are away', () => {
+  const service = new Service({ holders: null, fields: { lostAfter: '1h' } })
+  service.machines
+    .slice(1)
+    .find((machine) => tasksOn([machine]) > 0)
+    .powerOff()
+  service.deploy('b', 0, { order: 'stop-all-first', parallel: 20, manual: true }, 10)
+  service.ask({ type: 'scale-job', job: 'web', count: 12, ifMatch: null })
+  assert.is(service.count('b'), 2)
+})
+
 updates('a paused update gives an emptied slot the stable version while another slot waits', () => {
   const task = { resources: { cpu: 3000, memory: 64 }, stopDelay: '10s' }
   const service = new Service({ holders: null, fields: { count: 11 }, task })

@@ -104,17 +104,17 @@ function afterOldOnes(views: SlotView[], input: ReconcileInput): SlotView[] {
 }
 
 /**
- * With `stop-all-first` for all slots at once, versions never overlap. So the update waits while an old instance may
- * still run on a host that is away.
+ * With `stop-all-first` for all slots at once, versions never overlap. So an update does not begin while an old
+ * instance may still run on a host that is away.
  */
 function afterAbsentOldOnes(views: SlotView[], input: ReconcileInput): SlotView[] {
   const { job, allocations, unseen = [], statusOf } = input
-  const { order, parallel } = job.spec.update
-  if (order !== 'stop-all-first' || parallel < job.count) return views
-  const old = allocations.filter(({ body }) => !isCurrent(job, body) && !isEnded(body.state))
-  // A list does not tell the version.
-  const mayBeOld = old.length > 0 || fallbackOf(job) !== undefined ? unseen : []
-  const statuses = [...old, ...mayBeOld].map(({ member }) => statusOf(member))
+  const { order, parallel, partition } = job.spec.update
+  if (order !== 'stop-all-first' || parallel < job.count || partition) return views
+  const unended = allocations.filter(({ body }) => !isEnded(body.state))
+  if (fallbackOf(job) === undefined || unended.some(({ body }) => isCurrent(job, body)))
+    return views
+  const statuses = [...unended, ...unseen].map(({ member }) => statusOf(member))
   const until = earliest(...statuses.map((each) => (each.type === 'away' ? each.until : undefined)))
   if (until === undefined) return views
   return views.map((view) => {
