@@ -118,7 +118,7 @@ export interface AllocationBody {
   readonly wasProven?: boolean
   /** It needs a lease, whatever becomes of its job. Left out if it needs none. Older agents do not write it. */
   readonly isStrict?: boolean
-  /** The newest version without leases that its host knew when it got its lease. Older agents do not write this. */
+  /** The newest version without leases that all members were asked about. Older agents do not write this. */
   readonly convertedFrom?: string | null
   /** The voter lists on which its lease depends. Older agents do not write it. */
   readonly voters?: LeaseVoters

@@ -122,6 +122,25 @@ export function lastPlainVersion(job: JobId, facts: ConversionFacts): KnownVersi
   return versions.find(({ spec }) => !isStrict(spec))
 }
 
+/** A plain version that has left the history is older than any that the allocation names. */
+function knewOf(
+  { job, convertedFrom }: AllocationBody,
+  plain: KnownVersion,
+  facts: ConversionFacts,
+): boolean {
+  if (convertedFrom === undefined || convertedFrom === plain.version) return true
+  return (
+    convertedFrom !== null &&
+    !versionsOf(job, facts).some(({ version }) => version === plain.version)
+  )
+}
+
+/** Whether it got its lease behind a network partition from a plain version, and still has to ask the other members. */
+export function owesConversion(body: AllocationBody, facts: ConversionFacts): boolean {
+  const plain = body.state === 'running' ? lastPlainVersion(body.job, facts) : undefined
+  return plain !== undefined && body.createdStamp > plain.stamp && !knewOf(body, plain, facts)
+}
+
 /** Whether the history shows that the version was written without knowledge of the plain one. */
 function isConcurrent(version: string, plain: KnownVersion, { context }: ConversionFacts): boolean {
   const history = [...(context.versions?.(kinds.spec.key(plain.spec.id)) ?? [])]
@@ -154,7 +173,7 @@ function isUnconverted({ job, slot }: Slot, facts: ConversionFacts): boolean {
     body.isStrict === true &&
     body.runningSince !== null &&
     body.createdStamp > plain.stamp &&
-    (body.convertedFrom === undefined || body.convertedFrom === plain.version)
+    knewOf(body, plain, facts)
   const instances = ofSlot(inventory.allocationsOf(job), slot)
   if (instances.some(hasRunSince)) return false
   const proven = kinds.proven.read(context.read(kinds.proven.key(job))?.body ?? null)

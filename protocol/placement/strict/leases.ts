@@ -24,6 +24,7 @@ import {
   isOvertaken,
   lastPlainVersion,
   membersToAsk,
+  owesConversion,
   predatesConversion,
   waitsForMember,
 } from './conversion.ts'
@@ -132,10 +133,23 @@ export class Leases {
     return isSame ? body.voters : { generation, oldest }
   }
 
-  /** What the allocation's record has to say about the conversion of its job. That is final once it has its lease. */
+  /** What the allocation's record has to say about the conversion of its job. */
   convertedFrom(body: AllocationBody, now: Millis): AllocationBody['convertedFrom'] {
-    if (this.#askedFor(body, now).others === undefined) return body.convertedFrom
+    const asked = this.#askedFor(body, now)
+    const isSettled =
+      this.#owedOthers(body, asked)?.length === 0 && !this.#init.promises.rivalOf(body, now)
+    if (asked.others === undefined && !isSettled) return body.convertedFrom
     return lastPlainVersion(body.job, this.#init)?.version ?? null
+  }
+
+  /** The promises that a running instance collects afterwards. Its lease does not depend on them. */
+  #owedOthers(body: AllocationBody, asked: Asked): MemberId[] | undefined {
+    return owesConversion(body, this.#init) ? this.#unpromised(body, asked) : undefined
+  }
+
+  #unpromised(body: AllocationBody, { promisedAt }: Asked): MemberId[] {
+    const voters = this.#listFor(body)?.members ?? []
+    return membersToAsk(body, voters, this.#init).filter((member) => !promisedAt.has(member))
   }
 
   /** What the allocation may do now. With `cannotWait` its tasks may run already, or it is stopping. */
@@ -145,10 +159,7 @@ export class Leases {
     const voters = this.#listFor(body)?.members ?? []
     const agreed = this.#agreedAt(body, asked, voters, now)
     const hasQuorum = agreed !== undefined && now < agreed + leaseMs
-    if (asked.others !== undefined)
-      asked.others = membersToAsk(body, voters, this.#init).filter(
-        (member) => !asked.promisedAt.has(member),
-      )
+    if (asked.others !== undefined) asked.others = this.#unpromised(body, asked)
     if (hasQuorum && !asked.others?.length) {
       asked.others = undefined
       asked.lastCallAt = undefined
@@ -187,7 +198,7 @@ export class Leases {
         this.#askFor(body, asked, member, retryMs, now, out)
       else if (now >= answeredAt + refreshMs) context.probe(member, out)
     }
-    const others = voters.length === 0 ? [] : (asked.others ?? [])
+    const others = voters.length === 0 ? [] : (asked.others ?? this.#owedOthers(body, asked) ?? [])
     const reachable = others.filter((member) => context.stateOf(member) === 'alive')
     for (const member of reachable.slice(0, othersAtOnce))
       this.#askFor(body, asked, member, retryMs, now, out)

@@ -13,7 +13,13 @@ import type { PlacementContext } from '../state/context.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import type { Acceptor } from './acceptor.ts'
-import { absentMember, type ConversionFacts, forgetHint, waitsForMember } from './conversion.ts'
+import {
+  absentMember,
+  type ConversionFacts,
+  forgetHint,
+  owesConversion,
+  waitsForMember,
+} from './conversion.ts'
 import type { OldDisk } from './old-disk.ts'
 
 export interface PromisesInit {
@@ -56,7 +62,10 @@ export class Promises {
     const all = ofSlot(this.#init.inventory.allocationsOf(job), slot)
     const own = all.find(({ body }) => body.id === id)?.body
     const mayShare = ({ isStrict, createdStamp }: AllocationBody): boolean =>
-      own?.state === 'running' && !isStrict && createdStamp > own.createdStamp
+      own?.state === 'running' &&
+      !isStrict &&
+      createdStamp > own.createdStamp &&
+      !owesConversion(own, this.#init)
     return all.find(
       (rival) =>
         rival.body.id !== id &&

@@ -237,6 +237,23 @@ for (const edits of [0, 1])
     },
   )
 
+voters('such a singleton fails over once the network partition has healed', () => {
+  const agents = start([...'abcde'])
+  agents.network.partition(['e'], [...'abcd'])
+  agents.advance(20 * second)
+  agents.submit('e', { id: 'one' })
+  agents.advance(second)
+  agents.submit('a', singleton)
+  agents.advance(4 * leaseMs)
+  agents.network.healAll()
+  agents.advance(4 * leaseMs)
+  const host = hostOf(agents)
+  const { length } = agents.starts
+  agents.powerOff(host)
+  agents.advance(5 * leaseMs)
+  assert.equal([agents.starts.length, agents.tasks().length], [length + 1, 1])
+})
+
 voters('a singleton that is reverted does not restart beside a partitioned canary', () => {
   const agents = start([...'abcde'], singleton)
   const [{ allocation }] = agents.starts
