@@ -12,6 +12,7 @@
  */
 
 import type { Config } from '../../base/config.ts'
+import { earliest } from '../../base/deadline.ts'
 import { epochOf, type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import { isPresent, type MemberState } from '../../base/member-state.ts'
 import { SparseMap } from '../../base/sparse.ts'
@@ -28,6 +29,15 @@ export type MemberStatus =
   /** The member is not here, and it is not given up before `until`. */
   | { readonly type: 'away'; readonly until: Millis }
   | { readonly type: 'lost' }
+
+/** When the first of these hosts that are away is given up. Undefined if none is away. */
+export function awayUntilOf(
+  hosted: readonly { readonly member: MemberId }[],
+  statusOf: (member: MemberId) => MemberStatus,
+): Millis | undefined {
+  const statuses = hosted.map(({ member }) => statusOf(member))
+  return earliest(...statuses.map((each) => (each.type === 'away' ? each.until : undefined)))
+}
 
 export interface MemberStatusFacts {
   readonly state: MemberState | undefined

@@ -17,6 +17,7 @@ import type { Reason } from '../../records/reasons.ts'
 import { areCanariesHealthy, hasCanaries } from '../job/deployment.ts'
 import { isCurrent } from '../job/job.ts'
 import { fallbackOf, isNotedAsProven } from '../job/proven-version.ts'
+import { awayUntilOf } from '../state/member-status.ts'
 import type { Placed } from '../state/placed.ts'
 import { awaitMissing } from './awaited.ts'
 import type { AllocationToStop, JobPlan, ReconcileInput } from './job-plan.ts'
@@ -114,8 +115,7 @@ function afterAbsentOldOnes(views: SlotView[], input: ReconcileInput): SlotView[
   const unended = allocations.filter(({ body }) => !isEnded(body.state))
   if (fallbackOf(job) === undefined || unended.some(({ body }) => isCurrent(job, body)))
     return views
-  const statuses = [...unended, ...unseen].map(({ member }) => statusOf(member))
-  const until = earliest(...statuses.map((each) => (each.type === 'away' ? each.until : undefined)))
+  const until = awayUntilOf([...unended, ...unseen], statusOf)
   if (until === undefined) return views
   return views.map((view) => {
     const { slot, verdict } = view

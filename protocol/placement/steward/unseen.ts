@@ -2,9 +2,9 @@
  * A record can be lost together with its host and all holders of its shard. Then only the host's list tells of the
  * instance. Its slot is neither new nor free.
  */
-import { earliest } from '../../base/deadline.ts'
 import type { Millis, Stamp } from '../../base/id.ts'
 import type { ListedInstance } from '../state/context.ts'
+import { awayUntilOf } from '../state/member-status.ts'
 import type { ReconcileInput } from './job-plan.ts'
 
 /** No record tells the steward that such a host was forgotten, or has returned with an empty disk. */
@@ -21,8 +21,7 @@ export class UnseenInstances {
 
   /** Until when the slot waits for a host that is away. Undefined if it does not. */
   awayUntil(slot: number): Millis | undefined {
-    const statuses = this.#bySlot.get(slot)?.map(({ member }) => this.#input.statusOf(member)) ?? []
-    return earliest(...statuses.map((each) => (each.type === 'away' ? each.until : undefined)))
+    return awayUntilOf(this.#bySlot.get(slot) ?? [], this.#input.statusOf)
   }
 
   /** The last stamp of a live instance that the slot has lost. 0 if there is none. */
@@ -34,7 +33,7 @@ export class UnseenInstances {
   }
 
   get reviewAt(): Millis | undefined {
-    const isWaiting = [...this.#bySlot.keys()].some((slot) => this.awayUntil(slot) !== undefined)
-    return isWaiting ? this.#input.now + reviewMs : undefined
+    const { unseen = [], statusOf, now } = this.#input
+    return awayUntilOf(unseen, statusOf) === undefined ? undefined : now + reviewMs
   }
 }

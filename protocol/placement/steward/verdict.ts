@@ -3,7 +3,6 @@
  * over. This depends only on the records and on the pending requests of the steward.
  */
 
-import { earliest } from '../../base/deadline.ts'
 import { type Millis, millisOf } from '../../base/id.ts'
 import { isEnded, isLive, isProven } from '../../records/allocation.ts'
 import { readReason } from '../../records/cause.ts'
@@ -21,6 +20,7 @@ import { madeWayForChange, madeWayInPlace, reasonOf, wasRetired } from '../job/s
 import { runsAlone } from '../job/strict.ts'
 import { canariesOf, stopsFirst } from '../job/update-policy.ts'
 import { endOfMove, givesWay, hasToLeave, needsProof, winnerOf } from '../state/duplicate.ts'
+import { awayUntilOf } from '../state/member-status.ts'
 import type { Placed } from '../state/placed.ts'
 import { pacedUntil } from './churn.ts'
 import type {
@@ -162,9 +162,7 @@ function judge(facts: SlotAllocations, input: JobFacts, stop: AllocationToStop[]
 
 /** A member that is away never tells of the end, so the steward has to look again when that member is given up. */
 function waitingForEnd({ slot, remaining }: SlotAllocations, { statusOf }: JobFacts): Verdict {
-  const statuses = remaining.map(({ member }) => statusOf(member))
-  const until = earliest(...statuses.map((each) => (each.type === 'away' ? each.until : undefined)))
-  return waiting(slot, 'stopping', until)
+  return waiting(slot, 'stopping', awayUntilOf(remaining, statusOf))
 }
 
 /** The work of a batch's slot is done once an allocation of it has completed, as long as the job stays the same. */

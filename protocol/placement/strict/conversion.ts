@@ -42,14 +42,12 @@ export function isOvertaken({ job: id, slot }: Slot, facts: ConversionFacts): bo
 }
 
 /** A known version can have instances that are younger than the job's spec: it was reverted, or a slot got it back. */
-function isKnownVersion(version: string, job: Job, { context }: ConversionFacts): boolean {
-  if (version === job.proven?.version) return true
-  return [...(context.versions?.(kinds.spec.key(job.id)) ?? [])].some(
-    ({ author, counter, body }) => {
-      const generation = kinds.spec.read(body)?.generation
-      return generation !== undefined && jobVersion(generation, author, counter) === version
-    },
-  )
+function isKnownVersion(version: string, job: Job, facts: ConversionFacts): boolean {
+  return version === job.proven?.version || isInHistory(version, job.id, facts)
+}
+
+function isInHistory(version: string, job: JobId, facts: ConversionFacts): boolean {
+  return versionsOf(job, facts).some((each) => each.version === version)
 }
 
 /** Returns the other members whose promise a new instance needs besides that of a quorum. Usually there are none. */
@@ -129,10 +127,7 @@ function knewOf(
   facts: ConversionFacts,
 ): boolean {
   if (convertedFrom === undefined || convertedFrom === plain.version) return true
-  return (
-    convertedFrom !== null &&
-    !versionsOf(job, facts).some(({ version }) => version === plain.version)
-  )
+  return convertedFrom !== null && !isInHistory(plain.version, job, facts)
 }
 
 /** Whether it got its lease behind a network partition from a plain version, and still has to ask the other members. */
