@@ -167,6 +167,34 @@ for (const seconds of [0, 100])
     assert.equal(cluster.running(), replacement)
   })
 
+for (const isRolledBack of [true, false])
+  test(`a batch without retries starts once if its node ${isRolledBack ? 'is rolled back' : 'reboots'} while it is pending`, () => {
+    const cluster = new Cluster({})
+    const { host, other } = cluster
+    const constraints = [{ attribute: 'node.id', operator: '=', value: host.id }]
+    const spec = { id: 'once', type: 'batch', tasks, constraints, restart: { attempts: 0 } }
+    let starts = 0
+    cluster.simulator.taskWatchers.push({ onBegun: (_, { job }) => job === 'once' && starts++ })
+    const command = { type: 'submit-job', spec, mode: 'upsert', copies: null, ifMatch: null }
+    other.request(command, () => {})
+    const states = () =>
+      other.core
+        .view()
+        .allocations({ job: 'once' })
+        .map(({ body }) => body.state)
+    while (states().length === 0) cluster.pass(0.01)
+    assert.equal(states(), ['pending'])
+    const start = cluster.strike(isRolledBack ? 'roll-back-disk' : 'power-off')
+    if (isRolledBack) cluster.pass(10)
+    const heal = cluster.strike('cut')
+    start()
+    cluster.pass(10)
+    heal()
+    cluster.pass(300)
+    assert.is(starts, 1)
+    assert.is(states().includes('running'), !isRolledBack)
+  })
+
 test('a slow node waits for the records of its peers, and revives nothing', () => {
   const cluster = new Cluster({})
   const { host, simulator } = cluster

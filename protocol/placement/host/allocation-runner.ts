@@ -37,6 +37,7 @@ import { notDurableRetryMs } from '../tasks/task-answers.ts'
 import { type Owner, TaskGroup } from '../tasks/task-group.ts'
 import type { Ended, Kind } from '../tasks/task-state.ts'
 import type { FoundTasks } from './found-tasks.ts'
+import { recordLost } from './lost-records.ts'
 import { PortReservation, wantedPorts } from './port-reservation.ts'
 import { notInTime, Proof, type SteadyClock } from './proof.ts'
 
@@ -180,6 +181,13 @@ export class AllocationRunner implements Owner {
     if (this.isStopping || this.hasEnded) return
     this.stop({ state: 'complete', reason }, now)
     this.#change({ preemptedFor })
+  }
+
+  /** Fails a batch with a try that the journal lacks. */
+  loseTry(now: Millis): void {
+    if (this.isStopping || this.hasEnded) return
+    this.#countTries(1)
+    this.stop({ state: 'failed', reason: recordLost }, now)
   }
 
   /** It keeps only this much for other jobs from now on. */

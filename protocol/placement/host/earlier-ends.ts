@@ -5,8 +5,9 @@
  */
 
 import type { AllocationId, Millis } from '../../base/id.ts'
-import { SparseMap } from '../../base/sparse.ts'
+import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
+import { isLastTry } from '../job/batch.ts'
 import { isAlone } from '../state/context.ts'
 import type { AllocationRunner } from './allocation-runner.ts'
 import type { FoundTasks } from './found-tasks.ts'
@@ -19,6 +20,8 @@ type Init = Pick<OwnAllocationsInit, 'config'> & RivalSources
 export class EarlierEnds {
   readonly #init: Init
   readonly #awaited = new SparseMap<AllocationId, Millis>()
+  /** The batches of the journal that may have run since it was written, and have not run in this life. */
+  readonly #doubted = new SparseSet<AllocationId>()
 
   constructor(init: Init) {
     this.#init = init
@@ -27,13 +30,29 @@ export class EarlierEnds {
   /** Waits for news of a batch if one of its tasks has not started, or has gone without an exit code. */
   onFound({ spec, body }: AllocationRunner, found: FoundTasks, now: Millis): void {
     const { config, context } = this.#init
-    if (spec?.type !== 'batch' || isAlone(context)) return
+    if (spec?.type !== 'batch') return
     const mayHaveEnded = body.tasks.some(({ name, state }) => {
       const task = found.get(name)
       if (task?.running || state === 'exited') return false
       return state === 'pending' || (task?.exitCode ?? null) === null
     })
-    if (mayHaveEnded) this.#awaited.set(body.id, now + config.unknownMemberMs)
+    if (!mayHaveEnded) return
+    this.#doubted.add(body.id)
+    if (!isAlone(context)) this.#awaited.set(body.id, now + config.unknownMemberMs)
+  }
+
+  /**
+   * Whether a newer disk may have used the last try. The record of that try is no help, because a node that starts
+   * without its peers replaces it.
+   */
+  mayHaveUsedLastTry({ spec, body, mayRun }: AllocationRunner): boolean {
+    if (mayRun || spec === undefined || !this.#doubted.has(body.id)) return false
+    return isLastTry(spec, body) && this.#init.context.disk?.().wasRolledBack === true
+  }
+
+  /** To be called when the allocation runs or has ended. */
+  forget(id: AllocationId): void {
+    this.#doubted.delete(id)
   }
 
   /** Returns the record of the end if it has come, or else until when it is waited for. */

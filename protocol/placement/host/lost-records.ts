@@ -10,7 +10,7 @@ import { withReason } from '../../records/cause.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Orphans } from './orphans.ts'
 
-const recordLost: Reason = { code: 'record-lost', message: 'the node lost its record' }
+export const recordLost: Reason = { code: 'record-lost', message: 'the node lost its record' }
 
 export function failedAsLost(body: AllocationBody): AllocationBody {
   return { ...withReason(body, recordLost), state: 'failed', healthy: false }

@@ -340,6 +340,7 @@ export class OwnAllocations {
     }
     if (this.records.isOld(id)) runner.noteReturn()
     if (!runner.isStopping) this.#judge(runner, now)
+    if (this.#earlierEnds.mayHaveUsedLastTry(runner)) runner.loseTry(now)
     const isWaiting = this.#beginRequests.isWaiting(id)
     if (isWaiting) runner.hold(now + 1)
     const isIsolated = this.#holdIfIsolated(runner, now)
@@ -349,6 +350,7 @@ export class OwnAllocations {
     this.#holdIfNotDurable(runner, now)
     const step = { ...this.#step(id, now, out), lease }
     runner.advance(step)
+    if (runner.mayRun) this.#earlierEnds.forget(id)
     const handoffAt = this.handoffs.review(runner, step)
     runner.noteRevival(() => revivalStamp(this.#init, now))
     if (this.records.isHealthNews(runner.body)) this.#onHealthChanged(runner)
@@ -437,6 +439,7 @@ export class OwnAllocations {
     this.volumes.giveBack(body, runner.spec, out)
     this.#deadlines.clear(body.id)
     this.#beginRequests.forget(body.id)
+    this.#earlierEnds.forget(body.id)
     this.#init.leases.forget(body.id)
     this.claims.forget(body.id)
     this.handoffs.forget(body.id)
