@@ -120,6 +120,8 @@ export interface AllocationBody {
   readonly isStrict?: boolean
   /** The newest version without leases that all members were asked about. Older agents do not write this. */
   readonly convertedFrom?: string | null
+  /** A later version without leases that must not start in this slot. Older agents do not write this. */
+  readonly rulesOut?: string
   /** The voter lists on which its lease depends. Older agents do not write it. */
   readonly voters?: LeaseVoters
   /** The slot that gets its room, if it was stopped for another job. That is no failure. */
@@ -339,6 +341,7 @@ const allocationFields: Schema<AllocationBody> = object(
     wasProven: optional(boolean()),
     isStrict: optional(boolean()),
     convertedFrom: optional(nullable(text({ min: 1, max: 32 }))),
+    rulesOut: optional(text({ min: 1, max: 32 })),
     voters: optional(leaseVotersSchema),
     preemptedFor: optional(object({ job: text({ max: limits.jobIdLength }), slot: natural }, open)),
     succeeds: optional(successionSchema),

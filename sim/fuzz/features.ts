@@ -274,7 +274,7 @@ export const features = {
   conversions: (dice) => ({
     workload: [
       { load: 'jobs', group: 'plain', jobs: 2, count: '1..2', ...dice.folder() },
-      { load: 'commands', at: '12s', mean: '25s', acts: ['make-singleton'] },
+      { load: 'commands', at: '12s', mean: '12s', acts: ['make-singleton', 'end-singleton'] },
     ],
   }),
   volumes: (dice) => {

@@ -218,6 +218,7 @@ const operatorActs = literal(
   'cancel',
   'dispatch',
   'make-singleton',
+  'end-singleton',
   'scale-together',
   'stop-instance',
   'cordon',

@@ -71,8 +71,17 @@ const commands: Commands = {
   'make-singleton': ({ job }) => {
     const found = job((each) => isService(each) && !each.spec.singleton)
     if (found === undefined) return undefined
-    const spec = { ...found.spec, singleton: true }
+    const { canary: _, ...update } = found.spec.update
+    const spec = { ...found.spec, singleton: true, update }
     return { type: 'submit-job', spec, mode: 'replace', ...guarded }
+  },
+  'end-singleton': ({ job, random }) => {
+    const found = job((each) => isService(each) && each.spec.singleton === true)
+    if (found === undefined) return undefined
+    const { singleton: _, ...plain } = found.spec
+    // Beside a canary, the singleton's instances outlive the change.
+    const update = { ...plain.update, ...(random.chance(2, 3) && { canary: 1 }) }
+    return { type: 'submit-job', spec: { ...plain, update }, mode: 'replace', ...guarded }
   },
   'scale-together': ({ job, random }) => {
     const found = job(isService)

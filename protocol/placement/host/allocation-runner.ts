@@ -29,6 +29,7 @@ import type { Reason } from '../../records/reasons.ts'
 import type { LeaseVoters } from '../../records/voters.ts'
 import { StopDelay } from '../job/stop-delay.ts'
 import { haveVanished, isOnTrial, withNodeLoss } from '../quarantine/losses.ts'
+import type { Conversion } from '../strict/leases.ts'
 import type { Examined } from '../tasks/conditions.ts'
 import type { CheckReport } from '../tasks/health.ts'
 import { type PlannedEnd, plannedEndOf } from '../tasks/planned-end.ts'
@@ -120,10 +121,14 @@ export class AllocationRunner implements Owner {
   }
 
   /** From now on its record says that it needs a lease, and from which voters. */
-  needLease(voters: LeaseVoters | undefined, convertedFrom: AllocationBody['convertedFrom']): void {
+  needLease(voters: LeaseVoters | undefined, { convertedFrom, rulesOut }: Conversion): void {
     if (!this.#body.isStrict) this.#change({ isStrict: true })
     if (convertedFrom !== undefined && convertedFrom !== this.#body.convertedFrom)
       this.#change({ convertedFrom })
+    if (rulesOut !== this.#body.rulesOut) {
+      const { rulesOut: _, ...body } = this.#body
+      this.#body = rulesOut === undefined ? body : { ...body, rulesOut }
+    }
     if (voters !== undefined && voters !== this.#body.voters) this.#change({ voters })
   }
 

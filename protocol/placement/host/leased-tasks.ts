@@ -17,7 +17,7 @@ export function reviewLease(
   const { body, spec } = runner
   if (!body.isStrict && !isStrict(spec ?? {}) && !leases.isRequired(body)) return undefined
   const time = leases.timeAt(now)
-  runner.needLease(leases.votersOf(body, time), leases.convertedFrom(body, time))
+  runner.needLease(leases.votersOf(body, time), leases.conversionOf(body, time))
   const lease = leases.review(runner.body, runner.mayRun || runner.isStopping, time)
   if (lease.type === 'held') runner.hold(now)
   else if (lease.type === 'waiting') runner.hold(now + 1, noLease(lease.because))

@@ -126,10 +126,15 @@ export function hasCanaries(job: Job): boolean {
   return fallbackOf(job) !== undefined
 }
 
+/** Whether `update.partition` keeps the slot on the stable version. */
+export function isBelowPartition(job: Job, slot: number): boolean {
+  return slot < (job.spec.update.partition ?? 0) && fallbackOf(job) !== undefined
+}
+
 /** Whether the roll-out may bring the newest version to this slot now, if nothing has failed. */
 export function mayTry(job: Job, slot: number): boolean {
   if (job.deployment?.isPaused) return false
-  if (slot < (job.spec.update.partition ?? 0) && fallbackOf(job) !== undefined) return false
+  if (isBelowPartition(job, slot)) return false
   return !hasCanaries(job) || slot < canariesOf(job.spec, job.count)
 }
 
@@ -169,6 +174,6 @@ function* sinceDeletion(versions: Iterable<Written>): Iterable<Written> {
   }
 }
 
-function generationOf({ version }: { readonly version: string }): number {
+export function generationOf({ version }: { readonly version: string }): number {
   return Number.parseInt(version, 10)
 }

@@ -166,7 +166,7 @@ export const beginResponseSchema = object({
   type: literal('begin-response'),
   allocation: allocationId,
   mayBegin: boolean(),
-  /** For a person: why a run never may, or why a lease has to wait. A run that may begin later gets null. */
+  /** For a person: why a run never may, or why a lease or a conversion has to wait. A run that may begin later gets null. */
   refusal: nullable(text({ max: 512 })),
   /** The record of the allocation that has begun instead. */
   records: list(anything(), 1),

@@ -3,12 +3,16 @@
  * change may run one or start one. A quorum cannot rule that out. So the first strict instance of each slot needs the
  * promise of every member that may know an earlier version. A newcomer is never told of members that are absent, so a
  * member that misses one gives no promise itself.
+ *
+ * A strict instance can also outlive a plain version, for example if that is reverted. It collects the same promises
+ * while it runs. Its record asks for them with `rulesOut`, and says with `convertedFrom` that it has them all.
  */
 
 import type { JobId, MemberId, Stamp } from '../../base/id.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
 import type { JobBody } from '../../records/job/job.ts'
 import { kinds } from '../../records/kinds.ts'
+import { generationOf, isBelowPartition } from '../job/deployment.ts'
 import { isCurrent, type Job, jobVersion } from '../job/job.ts'
 import { isStrict } from '../job/strict.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
@@ -30,14 +34,15 @@ export function isOvertaken({ job: id, slot }: Slot, facts: ConversionFacts): bo
   const job = inventory.job(id)
   if (job === undefined) return false
   if (isStrict(job.spec)) return true
-  // This member may have promised the slot to a version that it does not know yet.
+  // This member may have promised the slot because of a change that it does not know yet.
+  const isRuledOut = ({ rulesOut }: AllocationBody): boolean =>
+    rulesOut !== undefined && generationOf({ version: rulesOut }) >= job.generation
+  const isNewer = (body: AllocationBody): boolean =>
+    body.createdStamp > job.stamp &&
+    !isCurrent(job, body) &&
+    !isKnownVersion(body.version, job, facts)
   return ofSlot(inventory.allocationsOf(id), slot).some(
-    ({ body }) =>
-      body.isStrict &&
-      !isEnded(body.state) &&
-      body.createdStamp > job.stamp &&
-      !isCurrent(job, body) &&
-      !isKnownVersion(body.version, job, facts),
+    ({ body }) => body.isStrict && !isEnded(body.state) && (isRuledOut(body) || isNewer(body)),
   )
 }
 
@@ -130,6 +135,25 @@ function knewOf(
   return convertedFrom !== null && !isInHistory(plain.version, job, facts)
 }
 
+/** Returns the newest plain version, if the allocation is older. */
+export function outlivedVersion(body: AllocationBody, facts: ConversionFacts): string | undefined {
+  const plain = lastPlainVersion(body.job, facts)
+  return plain !== undefined && body.createdStamp <= plain.stamp ? plain.version : undefined
+}
+
+/** Whether the job brings no plain version to the slot, and this member has no plain instance there. */
+export function mayRuleOut(slot: Slot, facts: ConversionFacts): boolean {
+  const job = facts.inventory.job(slot.job)
+  if (job === undefined || hostsPlainInstance(slot, facts)) return false
+  return isStrict(job.spec) || (isBelowPartition(job, slot.slot) && isStrict(job.proven!.spec))
+}
+
+export function hostsPlainInstance({ job, slot }: Slot, facts: ConversionFacts): boolean {
+  return ofSlot(facts.inventory.allocationsOf(job), slot).some(
+    ({ member, body }) => member === facts.context.self && !body.isStrict && !isEnded(body.state),
+  )
+}
+
 /** Whether it got its lease behind a network partition from a plain version, and still has to ask the other members. */
 export function owesConversion(body: AllocationBody, facts: ConversionFacts): boolean {
   const plain = body.state === 'running' ? lastPlainVersion(body.job, facts) : undefined
@@ -164,13 +188,20 @@ function isUnconverted({ job, slot }: Slot, facts: ConversionFacts): boolean {
   const { context, inventory } = facts
   const plain = lastPlainVersion(job, facts)
   if (plain === undefined) return false
+  const isOlder = (body: AllocationBody): boolean => body.createdStamp <= plain.stamp
   const hasRunSince = ({ body }: Placed): boolean =>
     body.isStrict === true &&
     body.runningSince !== null &&
-    body.createdStamp > plain.stamp &&
-    knewOf(body, plain, facts)
+    (isOlder(body) ? body.convertedFrom === plain.version : knewOf(body, plain, facts))
   const instances = ofSlot(inventory.allocationsOf(job), slot)
   if (instances.some(hasRunSince)) return false
+  // An instance that has outlived the plain version proves a later one without asking anybody.
+  const hasOutlived = (placed: Placed): boolean =>
+    placed.body.isStrict === true &&
+    !isEnded(placed.body.state) &&
+    isOlder(placed.body) &&
+    !hasRunSince(placed)
+  if (inventory.allocationsOf(job).some(hasOutlived)) return true
   const proven = kinds.proven.read(context.read(kinds.proven.key(job))?.body ?? null)
   const isProvenSince =
     proven !== undefined &&

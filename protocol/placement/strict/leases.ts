@@ -10,7 +10,7 @@
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, MemberId, Millis } from '../../base/id.ts'
 import { majorityOf } from '../../base/majority.ts'
-import { SparseMap } from '../../base/sparse.ts'
+import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import { kinds } from '../../records/kinds.ts'
@@ -23,7 +23,9 @@ import {
   forgetHint,
   isOvertaken,
   lastPlainVersion,
+  mayRuleOut,
   membersToAsk,
+  outlivedVersion,
   owesConversion,
   predatesConversion,
   waitsForMember,
@@ -54,6 +56,11 @@ export type Lease =
   /** Tasks that run have to end. */
   | { readonly type: 'over'; readonly because: string }
 
+export interface Conversion {
+  readonly convertedFrom?: AllocationBody['convertedFrom']
+  readonly rulesOut?: AllocationBody['rulesOut']
+}
+
 interface Asked {
   readonly since: Millis
   /** When a voter was last asked for its promise, and when one was asked that has given it. */
@@ -65,6 +72,8 @@ interface Asked {
   grantedAt: Millis
   /** The members besides the voters whose promise is missing (conversion.ts). Undefined once that is over. */
   others: readonly MemberId[] | undefined
+  /** The version that the record rules out, and the members that have agreed since then. */
+  ruledOut?: { version: string; since: Millis; agreed: SparseSet<MemberId> } | undefined
   /** The last reason that a member has given for refusing its promise. It holds until that member answers again. */
   refusal?: { readonly by: MemberId; readonly reason: string } | undefined
 }
@@ -97,11 +106,13 @@ export class Leases {
     const asked = this.#asked.get(allocation)
     const askedAt = asked?.askedAt.get(from)
     if (asked === undefined || askedAt === undefined) return
-    if (refusal !== null) asked.refusal = { by: from, reason: refusal }
+    if (refusal !== null && !mayBegin) asked.refusal = { by: from, reason: refusal }
     else if (asked.refusal?.by === from) asked.refusal = undefined
     if (!mayBegin) return
     this.#init.answers.note(from, askedAt, now)
     asked.promisedAt.set(from, askedAt)
+    const { ruledOut } = asked
+    if (ruledOut && askedAt >= ruledOut.since && refusal === null) ruledOut.agreed.add(from)
   }
 
   /** The allocations that have a lease or wait for one. */
@@ -134,22 +145,42 @@ export class Leases {
   }
 
   /** What the allocation's record has to say about the conversion of its job. */
-  convertedFrom(body: AllocationBody, now: Millis): AllocationBody['convertedFrom'] {
+  conversionOf(body: AllocationBody, now: Millis): Conversion {
     const asked = this.#askedFor(body, now)
+    const outlived = outlivedVersion(body, this.#init)
+    if (outlived !== undefined) return this.#ruleOut(outlived, body, asked, now)
+    asked.ruledOut = undefined
     const isSettled =
       this.#owedOthers(body, asked)?.length === 0 && !this.#init.promises.rivalOf(body, now)
-    if (asked.others === undefined && !isSettled) return body.convertedFrom
-    return lastPlainVersion(body.job, this.#init)?.version ?? null
+    if (asked.others === undefined && !isSettled) return body
+    return { convertedFrom: lastPlainVersion(body.job, this.#init)?.version ?? null }
+  }
+
+  #ruleOut(version: string, body: AllocationBody, asked: Asked, now: Millis): Conversion {
+    if (body.runningSince === null || !mayRuleOut(body, this.#init)) {
+      asked.ruledOut = undefined
+      return { convertedFrom: body.convertedFrom === version ? null : body.convertedFrom }
+    }
+    if (asked.ruledOut?.version !== version)
+      asked.ruledOut = { version, since: now, agreed: new SparseSet() }
+    const isSettled = this.#owedOthers(body, asked)!.length === 0
+    return { convertedFrom: isSettled ? version : body.convertedFrom, rulesOut: version }
   }
 
   /** The promises that a running instance collects afterwards. Its lease does not depend on them. */
   #owedOthers(body: AllocationBody, asked: Asked): MemberId[] | undefined {
+    const { ruledOut } = asked
+    if (ruledOut !== undefined)
+      return this.#membersToAsk(body).filter((member) => !ruledOut.agreed.has(member))
     return owesConversion(body, this.#init) ? this.#unpromised(body, asked) : undefined
   }
 
   #unpromised(body: AllocationBody, { promisedAt }: Asked): MemberId[] {
-    const voters = this.#listFor(body)?.members ?? []
-    return membersToAsk(body, voters, this.#init).filter((member) => !promisedAt.has(member))
+    return this.#membersToAsk(body).filter((member) => !promisedAt.has(member))
+  }
+
+  #membersToAsk(body: AllocationBody): MemberId[] {
+    return membersToAsk(body, this.#listFor(body)?.members ?? [], this.#init)
   }
 
   /** What the allocation may do now. With `cannotWait` its tasks may run already, or it is stopping. */

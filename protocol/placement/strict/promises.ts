@@ -17,6 +17,8 @@ import {
   absentMember,
   type ConversionFacts,
   forgetHint,
+  hostsPlainInstance,
+  outlivedVersion,
   owesConversion,
   waitsForMember,
 } from './conversion.ts'
@@ -98,6 +100,17 @@ export class Promises {
   whyNotYet(slot: Pick<AllocationBody, 'job' | 'slot'>): string | undefined {
     const absent = absentMember(slot, this.#init)
     return absent === undefined ? this.whyNoVote() : waitsForMember(absent, this.#init)
+  }
+
+  /** Whether it began before the last plain version. Then its lease does not depend on the conversion. */
+  hasOutlivedPlain(body: AllocationBody): boolean {
+    return body.runningSince !== null && outlivedVersion(body, this.#init) !== undefined
+  }
+
+  /** Returns the reason if this member has an instance of the version that the allocation rules out. */
+  whyNotRuledOut(body: AllocationBody): string | undefined {
+    if (body.rulesOut === undefined || !hostsPlainInstance(body, this.#init)) return undefined
+    return waitsForMember(this.#init.context.self, this.#init)
   }
 
   /** Whether this member still stands by the allocation, if that has not ended. */

@@ -25,14 +25,17 @@ type BeginQuestion = Pick<BeginRequest, 'job' | 'slot' | 'allocation' | 'tries'>
 export interface WitnessInit {
   readonly context: Pick<PlacementContext, 'medianTime' | 'scheduleLag' | 'steadyTime'>
   readonly inventory: Pick<Inventory, 'job' | 'runsOf' | 'allocationsOf' | 'allocation'>
-  readonly promises: Pick<Promises, 'rivalOf' | 'canKeep' | 'whyNotYet'>
+  readonly promises: Pick<
+    Promises,
+    'rivalOf' | 'canKeep' | 'whyNotYet' | 'whyNotRuledOut' | 'hasOutlivedPlain'
+  >
   /** Returns the replica's record of an allocation, to attach to an answer. */
   readonly recordOf: (placed: Placed) => unknown
 }
 
 export interface Verdict {
   readonly mayBegin: boolean
-  /** For a person: why a run never may, or why a lease has to wait. */
+  /** For a person: why a run never may, or why a lease or a conversion has to wait. */
   readonly refusal?: string | undefined
   /** The allocation that has begun the work instead. */
   readonly rival?: Placed | undefined
@@ -75,8 +78,10 @@ export class Witness {
     const placed = inventory.allocation(asked.id)
     const isNoted =
       placed !== undefined && (placed.body.isStrict ?? hasStrictVersion(inventory.job(asked.job)))
-    const refusal = promises.whyNotYet(asked)
-    const isFree = rival === undefined && refusal === undefined
+    const wait = promises.whyNotYet(asked)
+    const mustWait = wait !== undefined && !(placed && promises.hasOutlivedPlain(placed.body))
+    const isFree = rival === undefined && !mustWait
+    const refusal = wait ?? (placed && promises.whyNotRuledOut(placed.body))
     return { mayBegin: isNoted && isFree && promises.canKeep(placed), refusal, rival }
   }
 }

@@ -254,6 +254,83 @@ voters('such a singleton fails over once the network partition has healed', () =
   assert.equal([agents.starts.length, agents.tasks().length], [length + 1, 1])
 })
 
+const plainEdit = { id: 'one', tasks: [{ name: 'main', process: { command: ['2'] } }] }
+const waysToStay = {
+  'a plain version was reverted': (agents) => {
+    const update = { canary: 1, minHealthyTime: '20s', progressDeadline: '30s' }
+    agents.submit('a', { ...plainEdit, update })
+    for (let i = 0; i < 60; i++) {
+      const canary = agents.starts.at(-1)
+      if (agents.running('one').includes('2')) agents.exit(canary.at, canary.allocation, 1)
+      agents.advance(second)
+    }
+    assert.is(agents.core('a').view().job('one').deployment.state, 'reverted')
+  },
+  'a plain version was taken back': (agents) => {
+    agents.submit('a', { ...plainEdit, update: { canary: 1 } })
+    agents.advance(5 * second)
+    agents.submit('a', singleton)
+  },
+  'a plain version has not reached its slot': (agents) =>
+    agents.submit('a', { ...plainEdit, update: { partition: 1 } }),
+}
+
+for (const [way, act] of Object.entries(waysToStay))
+  voters(`a singleton fails over if ${way}`, () => {
+    const agents = start([...'abcde'], singleton)
+    const [before, command] = [agents.tasks((id) => id), agents.running('one')]
+    act(agents)
+    agents.advance(leaseMs)
+    assert.equal(
+      agents.tasks((id) => id),
+      before,
+    )
+    const host = hostOf(agents)
+    agents.network.partition([host], without('abcde', host))
+    watch(agents, 5 * leaseMs)
+    assert.equal(agents.running('one'), command)
+    assert.is.not(hostOf(agents), host)
+  })
+
+voters('a singleton does not fail over if its host has missed that a plain version is gone', () => {
+  const agents = start([...'abcde'], singleton)
+  const host = hostOf(agents)
+  const others = without('abcde', host)
+  agents.submit(host, { ...plainEdit, update: { canary: 1 } })
+  agents.advance(5 * second)
+  agents.network.partition([host], others)
+  agents.submit(others[0], singleton)
+  const { length } = agents.starts
+  agents.advance(5 * leaseMs)
+  assert.equal(
+    agents.starts.slice(length).filter(({ at }) => at !== host),
+    [],
+  )
+})
+
+voters('a singleton that outlives a plain version keeps its lease while a node is down', () => {
+  const agents = start([...'abcde'], singleton)
+  const [host, before] = [hostOf(agents), agents.tasks((id) => id)]
+  const [down] = without('abcde', host)
+  agents.powerOff(down)
+  agents.submit(host, { ...plainEdit, update: { canary: 1 } })
+  agents.advance(leaseMs)
+  agents.submit(host, singleton)
+  agents.advance(leaseMs)
+  agents.kill(host)
+  agents.start(host)
+  agents.advance(5 * leaseMs)
+  assert.equal(
+    agents.tasks((id) => id),
+    before,
+  )
+  agents.start(down)
+  agents.advance(leaseMs)
+  agents.powerOff(host)
+  watch(agents, 5 * leaseMs)
+  assert.is(agents.tasks().length, 1)
+})
+
 voters('a singleton that is reverted does not restart beside a partitioned canary', () => {
   const agents = start([...'abcde'], singleton)
   const [{ allocation }] = agents.starts
