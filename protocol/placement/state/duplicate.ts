@@ -125,6 +125,14 @@ function hasLostLeaseTo(live: readonly Placed[], body: AllocationBody): boolean 
   return readReason('stop', body)?.code === 'lease-unavailable'
 }
 
+/** The two would deny each other the lease, and the one that has begun gives way only to one that runs. */
+function isFencedBy(live: readonly Placed[], body: AllocationBody): boolean {
+  if (!body.isStrict || hasBegun(body)) return false
+  return live.some(
+    ({ body: other }) => other.isStrict && other.specHash === body.specHash && hasLostTasks(other),
+  )
+}
+
 function hasBegun({ state }: AllocationBody): boolean {
   return state !== 'pending'
 }
@@ -155,7 +163,7 @@ function rankOf(
   const volumeRank = records.volumes.rankOf(placed)
   return [
     volumeRank === givenUpRank ? 1 : 0,
-    awaitsLease(job, body) || hasLostLeaseTo(live, body) ? 1 : 0,
+    awaitsLease(job, body) || hasLostLeaseTo(live, body) || isFencedBy(live, body) ? 1 : 0,
     rankOfVersion(job, body),
     job.spec.type === 'batch' && !hasBegun(body) ? 1 : 0,
     volumeRank,

@@ -331,6 +331,18 @@ voters('a singleton that outlives a plain version keeps its lease while a node i
   assert.is(agents.tasks().length, 1)
 })
 
+voters('a singleton below the partition of a plain version restarts after a reboot', () => {
+  const agents = start([...'abc'], singleton)
+  const host = hostOf(agents)
+  agents.submit(host, { ...plainEdit, update: { partition: 1 } })
+  agents.advance(leaseMs)
+  agents.powerOff(host)
+  agents.advance(20 * second)
+  agents.start(host)
+  watch(agents, leaseMs)
+  assert.is(agents.tasks().length, 1)
+})
+
 voters('a singleton that is reverted does not restart beside a partitioned canary', () => {
   const agents = start([...'abcde'], singleton)
   const [{ allocation }] = agents.starts
