@@ -82,6 +82,7 @@ export class DiskCheck {
   #startedAt: Stamp | undefined
   #earlierDowntimes: readonly Downtime[] = []
   #hasEarlierNotes = false
+  #isNoted = false
   #noteAt: Millis | undefined
   readonly #asked = new SparseSet<MemberId>()
   /** The last start of each member that has asked. */
@@ -118,12 +119,30 @@ export class DiskCheck {
   writeNote(now: Millis): void {
     const { config, time, storage } = this.#init
     this.#noteAt = now + Math.max(1, Math.floor(config.tombstoneTtlMs / notesPerTombstoneLife))
-    const downtimes = this.state === 'unconfirmed' ? this.#downtimes(now) : []
-    const isBehind = this.state === 'behind'
-    storage.putNote({ key, value: { seenAt: time.at(now), downtimes, isBehind } })
+    this.#putNote(time.at(now), this.#startOf(now))
     // After a downgrade, an outdated note would look like a long outage, and that release would drop records.
     if (this.#hasEarlierNotes) for (const key of earlierKeys) storage.putNote({ key, value: null })
     this.#hasEarlierNotes = false
+  }
+
+  /** The first record of this life hides the downtime from the next one. So it is noted even if the time is unknown. */
+  beforeFlush(): void {
+    if (this.#isNoted || this.#startedAt !== undefined) return
+    const { firstStamp } = this.#init.writer
+    if (firstStamp !== undefined && this.lastLifeEndedAt !== undefined)
+      this.#putNote(this.lastLifeEndedAt, firstStamp)
+  }
+
+  #putNote(seenAt: Millis, startedAt: Stamp): void {
+    const downtimes = this.state === 'unconfirmed' ? this.#downtimes(startedAt) : []
+    const isBehind = this.state === 'behind'
+    this.#init.storage.putNote({ key, value: { seenAt, downtimes, isBehind } })
+    this.#isNoted = true
+  }
+
+  /** Whether an earlier life has ended before a peer checked its disk. */
+  get followsUncheckedLife(): boolean {
+    return this.#earlierDowntimes.length > 0
   }
 
   /** Must come first on a new link, because this node's new records replace the evidence. */
@@ -133,7 +152,8 @@ export class DiskCheck {
     if (this.#asked.has(to) || !readsContext(map, to)) return
     this.#asked.add(to)
     const startedAt = this.#startOf(now)
-    const message: DiskAsk = { type: 'disk-ask', epoch, startedAt, downtimes: this.#downtimes(now) }
+    const downtimes = this.#downtimes(startedAt)
+    const message: DiskAsk = { type: 'disk-ask', epoch, startedAt, downtimes }
     out.push({ type: 'send', to, message })
   }
 
@@ -187,8 +207,8 @@ export class DiskCheck {
   }
 
   /** The longest ones, if there are too many. */
-  #downtimes(now: Millis): Downtime[] {
-    const last = { from: this.#lastStamp, to: this.#startOf(now) }
+  #downtimes(startedAt: Stamp): Downtime[] {
+    const last = { from: this.#lastStamp, to: startedAt }
     return [...this.#earlierDowntimes, ...(last.from < last.to ? [last] : [])]
       .sort((a, b) => b.to - b.from - (a.to - a.from))
       .slice(0, limits.downtimes)

@@ -68,6 +68,10 @@ export class Replica {
     return this.#parts.disk.wasRolledBack
   }
 
+  get followsUncheckedLife(): boolean {
+    return this.#parts.disk.followsUncheckedLife
+  }
+
   /** See `DiskCheck.ask`. */
   checkDisk(to: MemberId, now: Millis, out: EffectSink): void {
     this.#parts.disk.ask(to, now, out)
@@ -325,6 +329,7 @@ export class Replica {
 
   /** All writes of this step, which have to be the first in its list of effects. */
   flush(mayRetry = true): Persist | undefined {
+    this.#parts.disk.beforeFlush()
     return this.#parts.storage.flush(() => this.#init.hooks.nextEffectId(), mayRetry)
   }
 

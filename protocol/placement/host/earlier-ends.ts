@@ -65,6 +65,9 @@ export class EarlierEnds {
       // Whoever has taken the slot over knows of no end, and waits to hear whether the old record is true.
       if (end === undefined && now < until && rivalsOf(body, this.#init).length === 0) return until
       this.#awaited.delete(body.id)
+      const { disk, followsUncheckedLife } = this.#init.context.disk?.() ?? {}
+      // The peers' record has not been replaced, so it shows all tries.
+      if (disk === 'current' && !followsUncheckedLife) this.forget(body.id)
       // The allocation has to be judged once more before it starts, when its record says that it does not run.
       runner.hold(Math.max(until, now + 1))
     }

@@ -75,7 +75,11 @@ export interface PlacementContext {
   /** All members that are known, also those that are down or have left, in no order. */
   known(): Iterable<MemberId>
   /** What the replica knows about the age of its disk. Left out, the disk is current. */
-  disk?(): { readonly disk: 'unconfirmed' | 'behind' | 'current'; readonly wasRolledBack: boolean }
+  disk?(): {
+    readonly disk: 'unconfirmed' | 'behind' | 'current'
+    readonly wasRolledBack: boolean
+    readonly followsUncheckedLife: boolean
+  }
   /** Left out, this node has all records. */
   shards?(): ShardFacts
   /** Asks the member whether it is there. */

@@ -74,6 +74,41 @@ disks('it is found after restarts without peers, and no write of either history 
   assert.equal(values, ['new', undefined, 'new', '12'])
 })
 
+const constraints = [{ attribute: 'node.id', operator: '=', value: 'c' }]
+
+disks('it is found if the agent restarts before it knows the time', () => {
+  const agents = cluster()
+  agents.submit('a', { id: 'work', type: 'batch', restart: { attempts: 0 }, constraints })
+  while (!agents.journalKeys('c').some((key) => key.includes('work.0'))) agents.advance(1)
+  const restore = agents.copyDisk('c')
+  agents.advance(20_000)
+  agents.powerOff('c')
+  restore()
+  agents.network.partition(['a', 'b'], ['c'])
+  agents.start('c')
+  agents.advance(10_000)
+  agents.kill('c')
+  agents.start('c')
+  agents.advance(3000)
+  agents.network.healAll()
+  agents.advance(20_000)
+  assert.equal([isReported(agents), agents.starts.length], [true, 1])
+})
+
+disks('a batch keeps its last try if the peers show that the newer disk has not used it', () => {
+  const agents = cluster()
+  agents.submit('a', { id: 'work', type: 'batch', restart: { attempts: 1 }, constraints })
+  agents.advance(5000)
+  const restore = agents.copyDisk('c')
+  set(agents, { x: 'new' })
+  agents.powerOff('c')
+  restore()
+  agents.start('c')
+  agents.advance(60_000)
+  assert.ok(isReported(agents))
+  assert.equal([agents.starts.length, agents.tasks()], [2, ['work.0@c']])
+})
+
 disks('an old disk does not report a write that the node itself has replaced', () => {
   const agents = cluster()
   set(agents, { x: 'old' })
