@@ -168,7 +168,7 @@ for (const seconds of [0, 100])
   })
 
 for (const isRolledBack of [true, false])
-  test(`a batch without retries starts once if its node ${isRolledBack ? 'is rolled back' : 'reboots'} while it is pending`, () => {
+  test(`a pending batch starts once if its node ${isRolledBack ? 'is rolled back' : 'reboots'}`, () => {
     const cluster = new Cluster({})
     const { host, other } = cluster
     const constraints = [{ attribute: 'node.id', operator: '=', value: host.id }]
