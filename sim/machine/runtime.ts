@@ -74,8 +74,8 @@ export interface TaskMachine extends VolumeMachine {
 }
 
 interface Starting {
-  /** For a container: the life of the agent that asked for it. */
-  readonly life: number | undefined
+  /** The life of the agent that asked for it. */
+  readonly life: number
   isAbandoned?: boolean
   readonly beginsAtUs: number
   readonly endsAtUs: number
@@ -266,11 +266,14 @@ export class TaskRuntime {
     this.ports.clear()
   }
 
-  /** A dead agent creates no container after its pull, and the next one removes those that were only created. */
+  /**
+   * A dead agent creates no container after its pull, and the next one removes those that were only created. A process
+   * begins only after its agent has recorded it.
+   */
   #abandonEarlierStarts(): void {
     const { life } = this.#machine
     for (const [key, starting] of this.#starting) {
-      if ((starting.life ?? life) === life || this.#running.has(key)) continue
+      if (starting.life === life || this.#running.has(key)) continue
       starting.isAbandoned = true
       this.#starting.delete(key)
     }
@@ -278,12 +281,11 @@ export class TaskRuntime {
 
   /** Draws the times of a new start. */
   #drawStart(key: string, { task }: StartTask): Starting {
-    const { nowUs } = this.#machine
+    const { nowUs, life } = this.#machine
     const held = this.#running.has(key)
     const delay = task.docker ? delays.container.start : delays.process.start
     const pullUs = task.docker ? this.images.waitUs(task.docker.image, task.docker.pull, nowUs) : 0
     const us = held ? 1 : pullUs + delay.drawUs(this.#random)
-    const life = task.docker && this.#machine.life
     const starting = { life, beginsAtUs: nowUs + Math.ceil(us / 2), endsAtUs: nowUs + us }
     this.#starting.set(key, starting)
     return starting
