@@ -16,7 +16,7 @@
  * 10. The job's `onHeal` decides.
  * 11. The one that comes first on the placement ring wins.
  */
-import { compareText, type MemberId } from '../../base/id.ts'
+import { compareText, type MemberId, type Stamp } from '../../base/id.ts'
 import { mulDiv } from '../../base/integer.ts'
 import { type AllocationBody, isProven, troubleOf } from '../../records/allocation.ts'
 import { readReason } from '../../records/cause.ts'
@@ -40,7 +40,7 @@ import type { WrittenServices } from './written-services.ts'
 /** What the records say about members. An `Inventory` has it. */
 export interface MemberRecords {
   node(member: MemberId): NodeBody | undefined
-  isDraining(member: MemberId): boolean
+  isDraining(member: MemberId, createdStamp?: Stamp): boolean
   committed(member: MemberId): Resources
   readonly volumes: Pick<Volumes, 'rankOf' | 'wishFor' | 'areMoving'>
   readonly mesh: Pick<MeshRecords, 'hasLostBlock'>
@@ -53,8 +53,9 @@ export function hasToLeave(
   { spec }: Pick<Job, 'spec'>,
   member: MemberId,
   records: Pick<MemberRecords, 'isDraining' | 'node'>,
+  createdStamp?: Stamp,
 ): boolean {
-  return records.isDraining(member) || isMisplaced(spec, member, records.node(member))
+  return records.isDraining(member, createdStamp) || isMisplaced(spec, member, records.node(member))
 }
 
 /**
@@ -168,7 +169,7 @@ function rankOf(
     job.spec.type === 'batch' && !hasBegun(body) ? 1 : 0,
     volumeRank,
     records.written.instance(body.id)?.isDeleted ? 1 : 0,
-    hasToLeave(job, member, records) ? 1 : 0,
+    hasToLeave(job, member, records, body.createdStamp) ? 1 : 0,
     records.networking.isOutdated(job, placed) ? 1 : 0,
     hasLostTasks(body) ? 1 : 0,
     revivalRank(body, live),

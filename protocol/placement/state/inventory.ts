@@ -7,7 +7,13 @@
  */
 
 import { type BigMap, type BigMaps, plainMaps } from '../../base/big-map.ts'
-import { type AllocationId, compareText, type JobId, type MemberId } from '../../base/id.ts'
+import {
+  type AllocationId,
+  compareText,
+  type JobId,
+  type MemberId,
+  type Stamp,
+} from '../../base/id.ts'
 import { blame, invariant } from '../../base/invariant.ts'
 import { SortedKeys } from '../../base/sorted-keys.ts'
 import { SortedLists } from '../../base/sorted-lists.ts'
@@ -207,9 +213,14 @@ export class Inventory {
     return this.#notAggregating.keys()
   }
 
-  /** Whether others have to take over what the member runs: somebody drains it, or its agent is about to end. */
-  isDraining(member: MemberId): boolean {
-    return this.#drains.get(member)?.draining || this.#nodes.get(member)?.isLeaving || false
+  /**
+   * Whether others have to take over what the member runs: somebody drains it, or its agent is about to end. An agent
+   * that ends admits nothing. So an allocation with a later `createdStamp` shows that the node has started again.
+   */
+  isDraining(member: MemberId, createdStamp: Stamp = 0): boolean {
+    if (this.#drains.get(member)?.draining) return true
+    if (!this.#nodes.get(member)?.isLeaving) return false
+    return createdStamp <= (this.#context.read(kinds.node.key(member))?.stamp ?? createdStamp)
   }
 
   /** Whether the member keeps what it runs and gets no more. */
