@@ -139,11 +139,19 @@ export class BlastRadius implements HarmListener {
     if (first.downUs >= second.askedUs) return false
     if (first.machine === second.machine || second.informed.get(first)?.has(machine)) return true
     if (first.unaware.has(machine)) return false
-    const victims = [first.machine.index, second.machine.index]
-    return !this.#simulator.metrics.marks.some(
-      ([atUs, index, condition]) =>
-        atUs > first.askedUs && !victims.includes(index) && failures.has(conditions[condition]!),
-    )
+    return !this.#haveOthersFailed(first.askedUs, [first.machine.index, second.machine.index])
+  }
+
+  /** A network partition also counts if it only ends then, because its healing looks like restarts of other nodes. */
+  #haveOthersFailed(sinceUs: number, victims: readonly number[]): boolean {
+    const isCutOff = new Map<number, boolean>()
+    for (const [atUs, index, mark] of this.#simulator.metrics.marks) {
+      const condition = conditions[mark]!
+      const isFailure = failures.has(condition) || isCutOff.get(index)
+      if (isFailure && atUs > sinceUs && !victims.includes(index)) return true
+      isCutOff.set(index, condition === 'cut off')
+    }
+    return false
   }
 }
 
