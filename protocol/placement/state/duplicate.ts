@@ -44,7 +44,7 @@ export interface MemberRecords {
   committed(member: MemberId): Resources
   readonly volumes: Pick<Volumes, 'rankOf' | 'wishFor' | 'areMoving'>
   readonly mesh: Pick<MeshRecords, 'hasLostBlock'>
-  readonly networking: Pick<Networking, 'isOutdated'>
+  readonly networking: Pick<Networking, 'isOutdated' | 'needsOf'>
   readonly written: Pick<WrittenServices, 'instance'>
 }
 

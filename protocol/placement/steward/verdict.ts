@@ -227,7 +227,11 @@ function isLeftBehind(placed: Placed, { job, records }: JobFacts): boolean {
   const fallback = fallbackOf(job)
   if (fallback === undefined || !isCurrent(fallback, placed.body)) return false
   if (!canMoveAsFallback(job)) return false
-  return records.isDraining(placed.member) || records.networking.isOutdated(fallback, placed)
+  if (records.isDraining(placed.member)) return true
+  if (!records.networking.isOutdated(fallback, placed)) return false
+  // Its volumes keep it on this node. If that has no address for the fallback version, only the update can help.
+  const refusal = records.networking.needsOf(fallback.spec)?.refusalOf(placed.member)
+  return refusal === undefined || placed.body.volumes === undefined
 }
 
 /**
