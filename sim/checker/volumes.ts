@@ -573,9 +573,12 @@ function isDataDeleted(holders: readonly Tracked[]): boolean {
 /** The data of the slot's other volumes, of which the host of this one had no record. */
 function unseenBy(volume: Tracked, { volumes }: Slot): Set<Dataset> {
   const unseen = new Set([...volumes].flatMap(({ directory }) => directory?.dataset ?? []))
-  for (const each of volumes)
-    if (each.directory && (each === volume || volume.knew?.get(each)?.hasRecord))
-      unseen.delete(each.directory.dataset)
+  for (const each of volumes) {
+    // A forced deletion during a move erases only the old copy, and the slot does not wait for the new one.
+    const isErasedSource = each.isDeleted && each.movedAs !== undefined
+    const isSeen = each === volume || (volume.knew?.get(each)?.hasRecord && !isErasedSource)
+    if (each.directory && isSeen) unseen.delete(each.directory.dataset)
+  }
   return unseen
 }
 
