@@ -20,6 +20,8 @@ export class ReturnChecker implements TaskWatcher {
   readonly #violations: string[]
   readonly #starts = new Map<AllocationId, Start>()
   readonly #askedUs = new Map<AllocationId, number>()
+  /** A stop can be repeated, for example after a slow pull. Only the first one is a decision. */
+  readonly #givenWay = new Set<AllocationId>()
 
   constructor(violations: string[]) {
     this.#violations = violations
@@ -45,6 +47,8 @@ export class ReturnChecker implements TaskWatcher {
     const body = view.allocation(allocation)?.body
     const reason = body?.wasHealthy ? readReason('stop', body) : undefined
     if (body === undefined || reason?.code !== 'duplicate' || !reason.allocation) return
+    if (this.#givenWay.has(allocation)) return
+    this.#givenWay.add(allocation)
     const own = this.#starts.get(allocation)
     const other = this.#starts.get(reason.allocation)
     // One that has not run since its own node returned is no healthy replacement.
