@@ -327,7 +327,7 @@ export class Host {
           member: self,
           node: this.#node,
           jobs: this.#inventory,
-          runners: roster.runners(),
+          runners: () => roster.runners(),
         }),
       volumes,
       addresses,

@@ -17,7 +17,7 @@ interface HostFacts {
   readonly node: NodeBody
   readonly jobs: Jobs
   /** The allocations of this node that have not ended. */
-  readonly runners: Iterable<{ readonly body: Slot; readonly spec: JobSpec | undefined }>
+  runners(): Iterable<{ readonly body: Slot; readonly spec: JobSpec | undefined }>
 }
 
 export function refusalOfNeighbours(
@@ -25,7 +25,7 @@ export function refusalOfNeighbours(
   wanted: Slot,
   host: HostFacts,
 ): Reason | undefined {
-  if (spec.neighbours === undefined && !host.jobs.hasNeighbourRules) return undefined
+  if (spec.neighbours === undefined && !hasRules(host)) return undefined
   const here = specsBeside(wanted, host)
   const separates = (rule: NeighbourRule): boolean =>
     excludes(rule) && attributeOf(rule.attribute, host.member, host.node) !== undefined
@@ -41,9 +41,16 @@ export function refusalOfNeighbours(
   return undefined
 }
 
+/** The rules of a deleted job hold until its instances have ended. */
+function hasRules({ jobs, runners }: HostFacts): boolean {
+  if (jobs.hasNeighbourRules) return true
+  for (const { spec } of runners()) if (spec?.neighbours !== undefined) return true
+  return false
+}
+
 /** An instance may start beside the one that it replaces. */
 function specsBeside({ job, slot }: Slot, { runners, jobs }: HostFacts): JobSpec[] {
-  const specs = [...runners]
+  const specs = [...runners()]
     .filter(
       ({ body }) =>
         folderOf(body.job) === folderOf(job) && (body.job !== job || body.slot !== slot),
