@@ -59,7 +59,8 @@ export class ReturnChecker implements TaskWatcher {
     if (winner === undefined || winner.createdStamp > body.createdStamp) return
     // These are better reasons to prefer the other instance.
     const isOtherVersion = winner.specHash !== body.specHash
-    if (isOtherVersion || body.volumes || view.node(id)?.draining) return
+    const hasToLeave = view.node(id)?.draining || view.nodeBody(id)?.isLeaving
+    if (isOtherVersion || body.volumes || hasToLeave) return
     if (view.job(body.job)?.spec.type !== 'service') return
     this.#violations.push(
       `returns: ${allocation} stops for ${reason.allocation}, which had died with its node (at ${nowUs} µs)`,
