@@ -307,7 +307,7 @@ export class Host {
       isCordoned: this.#inventory.isCordoned(self),
       isSettled: this.#phase === 'working' && this.#orphans.isEmpty,
       canPersist: this.#context.canPersist(),
-      lacksRoomFor: (kind) => this.#context.lacksRoomFor?.(kind) ?? false,
+      lacksRoomFor: (kind, weight) => this.#context.lacksRoomFor?.(kind, weight) ?? false,
       free: subtract(this.#node.capacity, this.#availability.withClaims(volumes.committed)),
       hostPorts: () => roster.hostPorts(),
       reservations: roster.reservations,
