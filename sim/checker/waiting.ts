@@ -175,8 +175,10 @@ function isSplit({ id, activeSpec }: JobView, slot: number, { core }: Machine): 
       each.job === id && each.slot === slot && each.state === 'free' && names.includes(each.name),
   )
   const byMember = Map.groupBy(needed, ({ member }) => member)
-  const count = new Set(needed.map(({ name }) => name)).size
-  return byMember.size > 1 && [...byMember.values()].every(({ length }) => length < count)
+  const countNames = (volumes: typeof needed): number =>
+    new Set(volumes.map(({ name }) => name)).size
+  const isPartial = (volumes: typeof needed): boolean => countNames(volumes) < countNames(needed)
+  return byMember.size > 1 && [...byMember.values()].every(isPartial)
 }
 
 /** A slot of a service keeps its place in a quota while it has no instance. These are the slots of other jobs. */
