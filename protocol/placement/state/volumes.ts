@@ -352,8 +352,10 @@ export class Volumes {
     return this.#deletionOf(member, id)?.isKept === true
   }
 
+  /** It reads the record, like `hasDeletion`. With an index that lags, a recovery would look like a deletion. */
   #deletionOf(member: MemberId, id: string): ReturnType<typeof kinds.volumeDeletion.read> {
-    if (!this.isDeleted(member, id)) return undefined
+    const owner = this.#all.get(kinds.volume.key(member, id))?.body.job
+    if (!this.hasDeletion(member, id, owner)) return undefined
     const deletion = this.#context.read(kinds.volumeDeletion.key(member, id))
     return kinds.volumeDeletion.read(deletion?.body ?? null)
   }
