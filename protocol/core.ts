@@ -155,9 +155,9 @@ export class MemberCore implements Core {
   }
 
   #settle(now: Millis, out: Effect[]): void {
-    if (this.#hasNews) this.#node.settle(now, out)
+    if (this.#hasNews) this.#node.settle(now)
     if (!this.#settlement.performDue(this.#hasNews, now, out)) return
-    this.#node.settle(now, out)
+    this.#node.settle(now)
     this.#settlement.settle(now, out)
     this.#hasNews = true
   }
@@ -174,7 +174,7 @@ export class MemberCore implements Core {
     this.#time.begin(now)
     if (!this.#isInformed) this.#settlement.onRecordsChanged(this.#journaledKeys(), now, out)
     placement.start(now)
-    this.#node.settle(now, out)
+    this.#node.settle(now)
     this.#node.write(now)
     membership.start(now, out)
     if (!this.#isInformed || epoch.hasFailed)
@@ -243,7 +243,7 @@ export class MemberCore implements Core {
       case 'tasks-observed':
         return placement.host.onTasksObserved(event, now, out)
       case 'node-changed':
-        return this.#node.change(event.node, now, out)
+        return this.#node.change(event.node, now)
       case 'resources-measured':
         return placement.host.setUsed(event.used)
       case 'load-measured':

@@ -2,7 +2,6 @@
 
 import type { Millis, Stamp } from './base/id.ts'
 import { isSameContent, type Value } from './base/value.ts'
-import type { EffectSink } from './contract/effect.ts'
 import { type AddressRange, rangeOf } from './discovery/address-range.ts'
 import type { Placement } from './placement/placement.ts'
 import { kinds } from './records/kinds.ts'
@@ -55,9 +54,9 @@ export class OwnNode {
     return rangeOf(this.#own)
   }
 
-  change(body: NodeBody, now: Millis, out: EffectSink): void {
+  change(body: NodeBody, now: Millis): void {
     this.#own = body
-    this.#refresh(now, out)
+    this.#refresh(now)
   }
 
   /** The agent is about to end. With `awayUntil` it keeps its tasks, and the next agent is expected by then. */
@@ -67,7 +66,7 @@ export class OwnNode {
   }
 
   /** Takes over what people have changed. Others read the labels from this node's own record. */
-  settle(now: Millis, out: EffectSink): void {
+  settle(now: Millis): void {
     const { replica } = this.#parts
     const forgottenAt = Math.max(replica.get(this.#forgottenKey)?.stamp ?? 0, replica.retiredBefore)
     if (forgottenAt !== this.#forgottenAt || replica.wasRolledBack !== this.#wasRolledBack) {
@@ -81,7 +80,7 @@ export class OwnNode {
     if (labels === this.#labels && replica.antiEntropy.failures.isBehind === this.#isBehind) return
     this.#labels = labels
     this.#isBehind = replica.antiEntropy.failures.isBehind
-    this.#refresh(now, out)
+    this.#refresh(now)
   }
 
   /** The report ends at a lower level than it starts, so that it does not flap. */
@@ -104,11 +103,11 @@ export class OwnNode {
     if (this.#compared !== held) this.#corrections += 1
   }
 
-  #refresh(now: Millis, out: EffectSink): void {
+  #refresh(now: Millis): void {
     const changes = kinds.labels.read(this.#labels ?? null)?.labels
     this.#body = changes === undefined ? this.#own : withLabels(this.#own, changes)
     this.write(now)
-    this.#parts.placement.host.onNodeChanged(this.#body, now, out)
+    this.#parts.placement.host.onNodeChanged(this.#body, now)
   }
 
   /** What an earlier life has found out about the machine's clock holds until it is compared again. */

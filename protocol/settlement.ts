@@ -100,8 +100,9 @@ export class Settlement {
     if (isDue(replica.deadline(), now)) replica.onDeadlines(now, out)
     if (isDue(rebalancer.deadline, now)) rebalancer.onDeadline(now, out)
     if (!isDue(placement.deadline(), now)) return
-    // Placement acts on what it was told of members, so it hears first what this step has brought.
+    // Placement acts on what it was told of members and records, so it hears first what this step has brought.
     this.#passOnMembers(now, out)
+    this.passOnRecords(now, out)
     placement.onDeadlines(now, out)
   }
 

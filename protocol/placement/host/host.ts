@@ -207,10 +207,11 @@ export class Host {
     return true
   }
 
-  onNodeChanged(node: NodeBody, now: Millis, out: EffectSink): void {
+  /** The work waits for a deadline, because the inventory may still lack the records of this step. */
+  onNodeChanged(node: NodeBody, now: Millis): void {
     this.#node = node
     this.#touchAll()
-    this.#settle(now, out)
+    if (this.#phase === 'working') this.#deadlines.set('work', now)
   }
 
   setUsed(used: Resources): void {
