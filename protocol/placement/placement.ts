@@ -346,7 +346,7 @@ export class Placement {
     const hasAdmitted = this.#contention.claims.review(now, out)
     const own = this.host.availability(now)
     if (this.availability.setOwn(own, now)) this.steward.onAvailabilityChanged(this.#self, now)
-    const hasWritten = this.host.allocations.volumes.writeCheckpoints(now)
+    const hasWritten = this.host.allocations.volumes.settle(now, out)
     if (this.#asked.length === 0) return mayMove || hasAdmitted || hasWritten
     for (const asked of this.#asked.splice(0)) {
       const told =

@@ -12,7 +12,7 @@ import {
 } from '../../base/id.ts'
 import { invariant } from '../../base/invariant.ts'
 import { isPresent } from '../../base/member-state.ts'
-import { SparseMap } from '../../base/sparse.ts'
+import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import type { EffectSink, TaskVolume } from '../../contract/effect.ts'
 import type { VolumeMeasured } from '../../contract/event.ts'
@@ -93,6 +93,8 @@ export class OwnVolumes {
   readonly #successorWaitMs: Millis
   /** As this member has written them, since an admission has to count what was admitted a moment ago. */
   readonly #volumes = new SparseMap<string, VolumeBody>()
+  /** The jobs whose superfluous volumes stay until a peer has checked the disk. */
+  readonly #unchecked = new SparseSet<JobId>()
 
   constructor(context: PlacementContext, known: Volumes, roster: Users, tombstoneTtlMs: Millis) {
     this.#successorWaitMs = Math.ceil(tombstoneTtlMs / waitsPerTombstone)
@@ -639,8 +641,17 @@ export class OwnVolumes {
   }
 
   /** Returns true if it may have written records. */
-  writeCheckpoints(now: Millis): boolean {
-    return this.checkpoints.settle((id) => this.#volumes.get(id), now)
+  settle(now: Millis, out: EffectSink): boolean {
+    const isChecked = this.#unchecked.size > 0 && this.#isDiskCurrent
+    if (isChecked) {
+      for (const job of this.#unchecked) this.review(job, now, out)
+      this.#unchecked.clear()
+    }
+    return this.checkpoints.settle((id) => this.#volumes.get(id), now) || isChecked
+  }
+
+  get #isDiskCurrent(): boolean {
+    return (this.#context.disk?.().disk ?? 'current') === 'current'
   }
 
   /** Ends a recovery. The volume may have writes that its copy lacks, so it stays until somebody deletes it. */
@@ -679,7 +690,11 @@ export class OwnVolumes {
     const isDeleted = this.#known.hasDeletion(self, id, body?.job)
     if (!isDeleted) this.removals.endDeletion(id)
     if (body === undefined || !this.#canLetGo(id, body) || this.#known.isKept(self, id)) return
-    if (!isDeleted && !isDisposable && !this.#isSuperfluous(body)) return
+    if (!isDeleted && !isDisposable) {
+      if (!this.#isSuperfluous(body)) return
+      // The record may be from an old disk, and the volume may have been used or given away since.
+      if (mayHaveData(body) && !this.#isDiskCurrent) return void this.#unchecked.add(body.job)
+    }
     this.#volumes.delete(id)
     this.checkpoints.noteRemoval(id, body)
     this.removals.remove(id, out)
