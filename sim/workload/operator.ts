@@ -102,12 +102,13 @@ const commands: Commands = {
     )
   },
   cordon: ({ view, random }) => {
-    const { id, cordoned } = random.pick(view.nodes())!
-    return { type: 'cordon-node', member: id, cordoned: !cordoned, ...write }
+    const node = random.pick(view.nodes())
+    return node && { type: 'cordon-node', member: node.id, cordoned: !node.cordoned, ...write }
   },
   label: ({ view, random }) => {
     const labels = { tier: String(random.below(2)) }
-    return { type: 'label-node', member: random.pick(view.nodes())!.id, labels, ...write }
+    const node = random.pick(view.nodes())
+    return node && { type: 'label-node', member: node.id, labels, ...write }
   },
   forget: ({ simulator, random }) => random.pick(forgetting(simulator, false)),
   revoke: ({ view, simulator }) => {
