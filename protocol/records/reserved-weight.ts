@@ -22,11 +22,7 @@ export function reservedWeight(key: string, body: Value): number {
   if (kind === kinds.volume) return volumeWeight
   const allocation = kind === kinds.allocation ? kinds.allocation.read(body) : undefined
   if (allocation === undefined || isEnded(allocation.state)) return 0
-  return weightOfInstance(allocation)
-}
-
-export function weightOfInstance({ tasks }: { readonly tasks: readonly unknown[] }): number {
-  return allocationWeight + tasks.length * taskWeight
+  return allocationWeight + allocation.tasks.length * taskWeight
 }
 
 /** Cuts the tasks' messages and drops their results, so that the record fits its reserved weight. All codes stay. */

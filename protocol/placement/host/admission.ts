@@ -16,7 +16,6 @@ import { add, noResources, type Resources } from '../../records/job/resources.ts
 import type { NodeBody } from '../../records/node.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Succession } from '../../records/rebalance.ts'
-import { weightOfInstance } from '../../records/reserved-weight.ts'
 import type { WriteClass } from '../../records/write-class.ts'
 import { withChosenGpu } from '../fit/devices.ts'
 import {
@@ -51,7 +50,7 @@ export interface OwnState {
   /** True once it is known which tasks run here, and all that nobody wants have ended. */
   readonly isSettled: boolean
   readonly canPersist: boolean
-  lacksRoomFor(kind: WriteClass, weight?: number): boolean
+  lacksRoomFor(kind: WriteClass): boolean
   /** The capacity of the node without what its allocations take that have not ended. */
   readonly free: Resources
   /** The host ports of those allocations. */
@@ -150,21 +149,19 @@ export function refusalToBegin(
     refusalOfSpec(spec, withVolumes, now) ??
     own.addresses.refusal(spec) ??
     refusalOfPorts(Object.values(stable), ports) ??
-    refusalOfState(spec, slot.slot, instances, own)
+    refusalOfState(slot.slot, instances, own)
   )
 }
 
 /** Other nodes must have room for the records of the instance. */
 function refusalOfState(
-  spec: JobSpec,
   slot: number,
   instances: readonly Placed[],
   own: OwnState,
 ): Reason | undefined {
   if (!own.lacksRoomFor('instance')) return undefined
   const wasHere = instances.some(({ member, body }) => member === own.member && body.slot === slot)
-  // Its own record counts too, because the rest of the share is the reserve for commands.
-  if (wasHere && !own.lacksRoomFor('replacement', weightOfInstance(spec))) return undefined
+  if (wasHere && !own.lacksRoomFor('replacement')) return undefined
   return noStateRoom
 }
 

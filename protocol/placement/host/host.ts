@@ -308,7 +308,7 @@ export class Host {
       isCordoned: this.#inventory.isCordoned(self),
       isSettled: this.#phase === 'working' && this.#orphans.isEmpty,
       canPersist: this.#context.canPersist(),
-      lacksRoomFor: (kind, weight) => this.#context.lacksRoomFor?.(kind, weight) ?? false,
+      lacksRoomFor: (kind) => this.#context.lacksRoomFor?.(kind) ?? false,
       free: subtract(this.#node.capacity, this.#availability.withClaims(volumes.committed)),
       hostPorts: () => roster.hostPorts(),
       reservations: roster.reservations,
