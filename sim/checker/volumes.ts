@@ -354,9 +354,10 @@ export class VolumeChecker implements VolumeWatcher {
 
   #reasonToLeave(
     last: Dataset,
-    { directory, body, knew, onLost }: Tracked,
+    volume: Tracked,
     slot: Slot,
   ): keyof VolumeChecker['changes'] | undefined {
+    const { directory, body, knew, onLost } = volume
     const holders = this.#holdersOf(last, slot)
     if (isDataDeleted(holders))
       return holders.some((each) => this.#hasLostDeletion(each)) ? 'partitioned' : 'deleted'
@@ -366,7 +367,7 @@ export class VolumeChecker implements VolumeWatcher {
     const isKnown = (each: Tracked) => !each.isDeleted && knew?.get(each)?.hasData === true
     if (!copies.some(isKnown)) return 'partitioned'
     // The other side of a network partition began without knowing of this one, and is not known to be better.
-    const isRival = this.#unseen.get(last)?.has(directory!.dataset) === true
+    const isRival = this.#unseen.get(last)?.has(directory!.dataset) || hasMissedDeletion(volume)
     if (isRival && (body!.isUsed || !known.some(({ wasHealthy }) => wasHealthy)))
       return 'partitioned'
     // The record of the new volume is what tells people of the loss, unless they have deleted the successor.
@@ -391,6 +392,9 @@ export class VolumeChecker implements VolumeWatcher {
     const mayBeLeft =
       isDisplaced || isOverlooked || isSetAside || this.#hasWonAgainst(followed, last, slot)
     if (followed.isRecovered && isItsCopy && mayBeLeft) return 'recovered'
+    // A user recovered one of several split volumes. The others stay, also when a second successor starts.
+    const rivals = followed.directory && this.#rivals.get(followed.directory.dataset)
+    if (followed.isRecovered && isItsCopy && rivals?.has(last)) return 'partitioned'
     const isNewestCopy = source !== undefined && known.some(({ copy }) => copy === source.sha256)
     const isRecovered = copies.some((each) => each.isRecovered)
     if (isNewestCopy && isRecovered) return 'recovered'
@@ -568,6 +572,11 @@ export class VolumeChecker implements VolumeWatcher {
 function isDataDeleted(holders: readonly Tracked[]): boolean {
   const isRemaining = ({ isDeleted, body }: Tracked): boolean => !isDeleted && !isHandedOver(body!)
   return holders.some(({ isDeleted }) => isDeleted) && !holders.some(isRemaining)
+}
+
+/** Another node has deleted the volume, and its own node has not received the deletion yet. */
+function hasMissedDeletion({ member, deletionAt }: Tracked): boolean {
+  return deletionAt !== undefined && !deletionAt.has(member)
 }
 
 /** The data of the slot's other volumes, of which the host of this one had no record. */
