@@ -154,7 +154,8 @@ function drawFullState(seed: number, members: number): object[] {
   const random = new Random(~seed)
   if (!random.chance(1, 8)) return []
   const at = random.below(50)
-  const fill = { load: 'fill-state', at: `${at}s` }
+  // The reserve for commands is 1% of the share. As in an agent, it has to be larger than one instance's records.
+  const fill = { load: 'fill-state', at: `${at}s`, share: 4 }
   if (members > 4 || random.chance(1, 2)) return [fill]
   // The share is full by then, and has no room for the records of so many instances and proven versions.
   const tiny = { jobs: 40 * members, count: 2, cpu: 1, memory: 4, group: 'tiny' }

@@ -39,7 +39,7 @@ import { Topology } from '../network/topology.ts'
 import { Simulator, type SimulatorOptions } from '../simulator/simulator.ts'
 import { startWarm } from '../simulator/warm-start.ts'
 import type { ArrivalSource } from '../workload/arrival.ts'
-import { smallShareWeight } from '../workload/state-filler.ts'
+import { shareWeightOf } from '../workload/state-filler.ts'
 import { Workload } from '../workload/workload.ts'
 import type { SeededScenario } from './draw.ts'
 import type { FaultShape } from './fault-shape.ts'
@@ -298,6 +298,7 @@ function simulatorOptions(
   { trace, machines, fullCoresOnly = false }: RunOptions,
 ): SimulatorOptions {
   const { skewUs, driftPpm } = clockPlan(clocks)
+  const fill = workload.find((entry) => entry.load === 'fill-state')
   return {
     seed,
     members: members.count,
@@ -307,7 +308,7 @@ function simulatorOptions(
     clockDriftPpm: driftPpm,
     ...(faults.some(setsClocks) && { epochMs: afterYearsMs }),
     encode,
-    ...(workload.some(({ load }) => load === 'fill-state') && { shareWeight: smallShareWeight }),
+    ...(fill && { shareWeight: shareWeightOf(fill) }),
     ...(cpuCost && { cpuCost }),
     // The rows of quiet members would go on without the agent, and doors and tunnels read the time of its core.
     fullCoresOnly:

@@ -283,6 +283,8 @@ const meshSchema = object({
 const fillStateSchema = object({
   load: literal('fill-state'),
   at: withDefault(duration, '0s'),
+  /** Each node's share in MiB. The default is 2. */
+  share: optional(integer(2, 16)),
 })
 
 /** A framework of Mesos, which subscribes at any agent. */

@@ -10,19 +10,20 @@ import type { RoomChecker, RoomStage } from '../checker/room.ts'
 import type { Machine } from '../machine/machine.ts'
 import { drawJob, usualSizes } from './job.ts'
 
-/** A share has room for about so many values. */
-const valuesPerShare = 128
-/** The share of each node in such a run. That of an agent takes too long to fill. */
-export const smallShareWeight = valuesPerShare * limits.variableLength
-/** All versions of these variables are 1.25 shares, and those that a trim keeps are a third of one. */
-const rewritten = (1.25 * valuesPerShare) / limits.versionsPerKey
+/** Writing the values of one share takes this long, whatever its size. */
+const usPerShare = 12_800_000
 const job = 'filler-of-state'
 const write = { copies: null } as const
 const guarded = { copies: null, ifMatch: null } as const
 
-export const fillStepUs = 100_000
+/** The share of each node in such a run. That of an agent takes too long to fill. */
+export function shareWeightOf({ share = 2 }: { readonly share?: number | undefined }): number {
+  return share * 2 ** 20
+}
 
 export class StateFiller {
+  readonly stepUs: number
+  readonly #shareWeight: number
   readonly #machine: Machine
   readonly #checker: RoomChecker
   readonly #commands = this.#allCommands()
@@ -30,9 +31,11 @@ export class StateFiller {
   /** The life of the agent that has a command to answer. */
   #askedLife: number | undefined
 
-  constructor(machine: Machine, checker: RoomChecker) {
+  constructor(machine: Machine, checker: RoomChecker, shareWeight: number) {
     this.#machine = machine
     this.#checker = checker
+    this.#shareWeight = shareWeight
+    this.stepUs = Math.round((usPerShare * limits.variableLength) / shareWeight)
   }
 
   /** Gives the next command, unless the agent is down or has not answered the last one. */
@@ -45,13 +48,16 @@ export class StateFiller {
     this.#askedLife = machine.life
     machine.request(command, (reply) => {
       this.#askedLife = undefined
-      if (this.#checker.judge(machine, stage, command, reply) === 'full') this.#isFull = true
+      const request = { stage, type: command.type, shareWeight: this.#shareWeight }
+      if (this.#checker.judge(machine, request, reply) === 'full') this.#isFull = true
     })
   }
 
   *#allCommands(): Generator<readonly [RoomStage, Command], undefined> {
     const { spec } = drawJob(job, { ...usualSizes, count: 1, cpu: 10 }, new Random(1))
     yield ['rewrite', { type: 'submit-job', spec, mode: 'upsert', ...guarded }]
+    // All versions of these variables are 1.25 shares, and those that a trim keeps are a third of one.
+    const rewritten = (1.25 * this.#shareWeight) / limits.variableLength / limits.versionsPerKey
     for (let i = 0; i < rewritten * limits.versionsPerKey; i++)
       yield ['rewrite', this.#setting(`rewritten-${i % rewritten}`, i)]
     for (let i = 0; !this.#isFull; i++) yield ['fill', this.#setting(`added-${i}`, i)]

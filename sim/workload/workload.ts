@@ -40,7 +40,7 @@ import { Locks } from './locks.ts'
 import { Lookups } from './lookups.ts'
 import { Operator } from './operator.ts'
 import { Rebalances } from './rebalances.ts'
-import { fillStepUs, StateFiller } from './state-filler.ts'
+import { StateFiller, shareWeightOf } from './state-filler.ts'
 import { VolumeOperator } from './volume-operator.ts'
 import { Writer } from './writer.ts'
 
@@ -109,7 +109,7 @@ export class Workload {
       else if (entry.load === 'commands') this.#playCommands(entry, endUs)
       else if (entry.load === 'mesh') this.#playMesh(entry)
       else if (entry.load === 'fill-state')
-        this.#after(durationUs(entry.at), () => this.#playFillState())
+        this.#after(durationUs(entry.at), () => this.#playFillState(shareWeightOf(entry)))
       else if (entry.load === 'framework')
         this.#after(durationUs(entry.at), () => this.frameworks.play(entry, this.#random))
       else if ('mean' in entry) this.#playClients(entry, endUs)
@@ -188,9 +188,9 @@ export class Workload {
     this.#after(durationUs(at), () => this.#command(() => [command]))
   }
 
-  #playFillState(): void {
-    const filler = new StateFiller(this.#simulator.machines[0]!, this.room)
-    this.#repeat(fillStepUs, () => filler.step())
+  #playFillState(shareWeight: number): void {
+    const filler = new StateFiller(this.#simulator.machines[0]!, this.room, shareWeight)
+    this.#repeat(filler.stepUs, () => filler.step())
   }
 
   #repeat(everyUs: number, run: () => void): void {
