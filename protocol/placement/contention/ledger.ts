@@ -24,7 +24,7 @@ import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
 import { firmSlotsOf } from './promise.ts'
 import { beforeRollout } from './revert-room.ts'
-import { growthOf, isNone, most, noUse, plus, type Use, useOf } from './use.ts'
+import { growthOf, isNone, least, most, noUse, plus, type Use, useOf } from './use.ts'
 
 export interface FolderUse {
   /** What counts against a limit: see `heldBy`. */
@@ -112,14 +112,14 @@ export class Ledger {
   heldBy(id: JobId, slot: number): Use {
     const job = this.#inventory.job(id)
     const all = ofSlot(this.#inventory.allocationsOf(id), slot)
-    const counted = all.filter((placed) => this.#takesRoom(placed))
+    const counted = all.filter((placed) => this.#takesRoom(placed)).map(useOfInstance)
     const newest = all.at(-1)
     // An instance that has ended keeps nothing while an older one runs in its slot.
     const mayKeep = newest !== undefined && (counted.length === 0 || !isEnded(newest.body.state))
-    if (mayKeep && keepsPlace(job, newest)) counted.push(newest)
+    if (mayKeep && keepsPlace(job, newest)) counted.push(placeKeptBy(newest, all))
     const before = counted.length > 0 ? beforeRollout(job, all) : undefined
-    if (before !== undefined) counted.push(before)
-    return counted.reduce((held, { body }) => most(held, useOf(body.resources)), noUse)
+    if (before !== undefined) counted.push(useOfInstance(before))
+    return counted.reduce(most, noUse)
   }
 
   /** The same for the instance of a system job on one node. */
@@ -247,6 +247,17 @@ export class Ledger {
       if (this.#takesRoom(placed) && placed.body.slot < job.count) filled.add(placed.body.slot)
     return filled.size < job.count
   }
+}
+
+function useOfInstance({ body }: Placed): Use {
+  return useOf(body.resources)
+}
+
+/** While an older instance outlived the newest one, the slot held only its size. Others may have taken the rest. */
+function placeKeptBy(newest: Placed, all: readonly Placed[]): Use {
+  if (!isEnded(newest.body.state)) return useOfInstance(newest)
+  const outlived = all.filter(({ body, stamp }) => isEnded(body.state) && stamp > newest.stamp)
+  return outlived.map(useOfInstance).reduce(least, useOfInstance(newest))
 }
 
 /** The instance of a system job keeps its place while its node is lost, and while it is updated. */

@@ -38,6 +38,10 @@ export function most(a: Use, b: Use): Use {
   return combined(a, b, Math.max)
 }
 
+export function least(a: Use, b: Use): Use {
+  return combined(a, b, Math.min)
+}
+
 /** What `need` has more of than `held`. */
 export function growthOf(need: Use, held: Use): Use {
   return combined(need, held, (x, y) => Math.max(0, x - y))
