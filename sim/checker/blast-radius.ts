@@ -139,17 +139,24 @@ export class BlastRadius implements HarmListener {
     if (first.downUs >= second.askedUs) return false
     if (first.machine === second.machine || second.informed.get(first)?.has(machine)) return true
     if (first.unaware.has(machine)) return false
-    return !this.#haveOthersFailed(first.askedUs, [first.machine.index, second.machine.index])
+    const victims = [first.machine.index, second.machine.index]
+    return !this.#haveOthersFailed(first.askedUs, victims, machine)
   }
 
-  /** A network partition also counts if it only ends then, because its healing looks like restarts of other nodes. */
-  #haveOthersFailed(sinceUs: number, victims: readonly number[]): boolean {
-    const isCutOff = new Map<number, boolean>()
+  /**
+   * Two failures also count if they only end then. The healing of a network partition looks like restarts of other
+   * nodes. And a machine that reboots does not know when it went down.
+   */
+  #haveOthersFailed(sinceUs: number, victims: readonly number[], observer: Machine): boolean {
+    const countsEnd = new Map<number, boolean>()
     for (const [atUs, index, mark] of this.#simulator.metrics.marks) {
       const condition = conditions[mark]!
-      const isFailure = failures.has(condition) || isCutOff.get(index)
+      const isFailure = failures.has(condition) || countsEnd.get(index)
       if (isFailure && atUs > sinceUs && !victims.includes(index)) return true
-      isCutOff.set(index, condition === 'cut off')
+      countsEnd.set(
+        index,
+        condition === 'cut off' || (condition === 'off' && index === observer.index),
+      )
     }
     return false
   }
