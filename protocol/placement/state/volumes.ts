@@ -336,6 +336,27 @@ export class Volumes {
     return undefined
   }
 
+  /** The first volume that the slot needs and may not replace, on a node that has only the volumes named in `here`. */
+  keptElsewhere(spec: JobSpec, slot: number, here: readonly string[]): PlacedVolume | undefined {
+    for (const { name, keep = 'slot' } of keptVolumes(spec)) {
+      if (keep !== 'slot' || here.includes(name)) continue
+      const last = this.lastOf(spec.id, slot, name)
+      if (last === undefined || this.isRecovered(last.member, last.id)) continue
+      const holder = isHandedOver(last.body) ? last.body.move!.to : last.member
+      if (isPresent(this.#context.stateOf(holder)) || !this.canLeave(spec, slot)) return last
+    }
+    return undefined
+  }
+
+  /** Whether the node of the slot's volumes lacks one that the spec needs. Its host then refuses the instance. */
+  areSplit(spec: JobSpec, slot: number): boolean {
+    const holder = this.holderOf(spec.id, slot, spec)
+    if (holder === undefined || !isPresent(this.#context.stateOf(holder))) return false
+    const here = [...this.of(spec.id, slot)].filter(({ member }) => member === holder)
+    const names = here.map(({ body }) => body.name)
+    return this.keptElsewhere(spec, slot, names) !== undefined
+  }
+
   /** Whether somebody has said that its slot is to go on elsewhere with a copy of it. */
   isRecovered(member: MemberId, id: string): boolean {
     return this.#deletionOf(member, id)?.goesOn === true

@@ -123,7 +123,7 @@ export class SlotPlacer {
     return this.#scarcity.rules.mayStopOthers(spec)
   }
 
-  /** True if a quota, or the node with the slot's volume, refuses the last proven version but not the current one. */
+  /** True if a quota or the slot's volumes block the last proven version, but not the current one. */
   isFallbackBarred(
     slot: number,
     of: Pick<Evaluation, 'job' | 'ring' | 'statusOf' | 'now'>,
@@ -134,6 +134,8 @@ export class SlotPlacer {
     const isBeyond = (version: Job): boolean => isBeyondLimit(version, slot, this.#scarcity)
     if (isBeyond(fallback)) return !isBeyond(job)
     if (fallback.spec.volumes === undefined || !this.#blocked.has(job.id)) return false
+    const { volumes } = this.#init.inventory
+    if (volumes.areSplit(fallback.spec, slot)) return !volumes.areSplit(job.spec, slot)
     const holder = this.searchFor({ ...of, job: fallback }).refusingHolder(slot)
     return holder !== undefined && this.searchFor(of).refusal(holder, slot) === undefined
   }

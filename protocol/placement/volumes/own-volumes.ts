@@ -242,19 +242,12 @@ export class OwnVolumes {
   /** Some volumes of the slot are here or lost. Another one must not begin anew while another node has its data. */
   #refusalToSplit(spec: JobSpec, slot: Slot): Reason | undefined {
     const here = [...this.#heldFor(spec, slot)].map(([, body]) => body.name)
-    for (const { name, keep = 'slot' } of keptVolumes(spec)) {
-      if (keep !== 'slot' || here.includes(name)) continue
-      const last = this.#known.lastOf(slot.job, slot.slot, name)
-      if (last === undefined || this.#known.isRecovered(last.member, last.id)) continue
-      const holder = isHandedOver(last.body) ? last.body.move!.to : last.member
-      const isLost = !isPresent(this.#context.stateOf(holder))
-      if (!isLost || !this.#known.canLeave(spec, slot.slot))
-        return {
-          code: 'volume-elsewhere',
-          message: `volume: ${last.id} is on another node than the other volumes of the instance`,
-        }
+    const apart = this.#known.keptElsewhere(spec, slot.slot, here)
+    if (apart === undefined) return undefined
+    return {
+      code: 'volume-elsewhere',
+      message: `volume: ${apart.id} is on another node than the other volumes of the instance`,
     }
-    return undefined
   }
 
   /** Returns why the allocation has to stop, if one of its volumes was given up, rolled back or is being restored. */
