@@ -166,6 +166,24 @@ quotas('a larger instance that has ended does not count for a slot that runs a s
   assert.equal(counts(agents, 'shop/other'), [1])
 })
 
+quotas('a slot does not get back a larger place that another job has taken', () => {
+  const agents = start('a')
+  setQuota(agents, 'shop', { limit: { cpu: 2000 } })
+  const fields = { restart: { attempts: 0 }, update: { keepsTrying: true } }
+  const web = (cpu: number) => job('shop/web', 1, fields, cpu)
+  submit(agents, web(500), 15 * second)
+  submit(agents, web(1500))
+  submit(agents, web(500), 2 * stopMs)
+  submit(agents, job('shop/other', 1, {}, 1500))
+  submit(agents, web(1500))
+  assert.equal(counts(agents, 'shop/web', 'shop/other'), [1, 1])
+  const [small] = running(agents, 'shop/web')
+  agents.exit(small!.member, small!.id, 1)
+  const used = () => agents.core('a').view().quotas().quotas[0]!.used.cpu
+  watch(agents, 2 * stopMs, () => assert.is(used(), 2000))
+  assert.equal(counts(agents, 'shop/web', 'shop/other'), [0, 1])
+})
+
 quotas('empty slots that have outgrown their places do not keep each other waiting', () => {
   const agents = start('abc')
   setQuota(agents, 'shop', { limit: { cpu: 3000 } })
