@@ -1,7 +1,7 @@
 /** No volume loses data silently, whenever its node returns and whatever people have asked for meanwhile. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
-import type { Reply } from '../../../protocol/contract/request.ts'
+import type { Command, Reply } from '../../../protocol/contract/request.ts'
 import type { VolumeView } from '../../../protocol/contract/volume-view.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Agents } from '../../../scripts/testbed/worlds/agents.ts'
@@ -360,6 +360,38 @@ volumes(
     assert.equal(places(agents), [`0@${to}`])
   },
 )
+
+volumes('a lost slot gets the new version if the volumes of the stable one are split', () => {
+  const agents = start()
+  const run = (command: Command) => {
+    agents.ask('a', command)
+    agents.advance(10 * second)
+    assert.ok(agents.replies.at(-1)!.reply.ok, command.type)
+  }
+  agents.submit('a', { ...job, volumes: [data, { name: 'cache', size: 100 }] })
+  agents.advance(20 * second)
+  const { id, member } = volumesOf(agents).find(({ name }) => name === 'data')!
+  const constraints = [{ attribute: 'node.name', operator: '!=', value: member }]
+  agents.submit('a', { ...job, id: 'donor', constraints })
+  agents.advance(20 * second)
+  const gift = volumesOf(agents).find((each) => each.member !== member)!
+  run({ type: 'scale-job', job: 'db', count: 0, ifMatch: null, copies: null })
+  run({ type: 'delete-job', job: 'donor', ifMatch: null, copies: null })
+  run({ type: 'delete-volume', volume: id, member, isForced: false, copies: null })
+  run({ type: 'give-volume', volume: gift.id, member: gift.member, job: 'db', copies: null })
+
+  const update = { minHealthyTime: '5m', progressDeadline: '30m' }
+  agents.submit('a', { ...database(2, 1), volumes: [data], update })
+  agents.advance(15 * second)
+  assert.equal(places(agents), [`0@${gift.member}`])
+  agents.tell(gift.member, { type: 'leave-requested', keepTasks: false })
+  agents.advance(15 * second)
+  assert.equal(places(agents), [])
+  agents.start(gift.member)
+  agents.advance(60 * second)
+  assert.equal(places(agents), [`0@${gift.member}`])
+  assert.is(inUse(agents).id, gift.id)
+})
 
 volumes('the version that a slot falls back to loses no more than the newest one allows', () => {
   const [agents, old] = begin({ ...job, volumes: [{ ...data, onLost: 'new' }] })
