@@ -23,7 +23,7 @@ import { refusalOf, requirementsOf } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
 import { completeSlots } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
-import { fallbackOf } from '../job/proven-version.ts'
+import { rollbackTargetOf } from '../job/proven-version.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import { numberedPorts } from '../state/numbered-ports.ts'
@@ -148,11 +148,8 @@ export class BoundSlots {
   }
 
   #shrunkSlotsOf(job: Job): readonly BoundSlot[] {
-    const fallback = fallbackOf(job)
-    if (fallback === undefined) return none
-    const need = slotResources(job.spec)
-    const forRevert = subtract(greatest(slotResources(fallback.spec), need), need)
-    if (isNothing(forRevert)) return none
+    const target = rollbackTargetOf(job)
+    if (target === undefined) return none
     const all = this.#inventory.allocationsOf(job.id)
     const hasVolume = hasVolumesOf('slot', job.spec)
     const shrunk: BoundSlot[] = []
@@ -161,7 +158,12 @@ export class BoundSlots {
       const before = beforeRollout(job, own)
       if (before === undefined || isLive(before.body.state)) continue
       const { member } = before
-      if (own.at(-1)!.member === member) shrunk.push({ job, slot, member, hasVolume, forRevert })
+      const last = own.at(-1)!
+      // An empty slot keeps the room for the current version by itself.
+      const need = isLive(last.body.state) ? last.body.resources : slotResources(job.spec)
+      const forRevert = subtract(greatest(slotResources(target.spec), need), need)
+      if (last.member === member && !isNothing(forRevert))
+        shrunk.push({ job, slot, member, hasVolume, forRevert })
     }
     return shrunk
   }

@@ -36,17 +36,26 @@ export interface Asking {
   wantedSlot(job: Job): number | undefined
 }
 
+interface KeptSources extends Sources {
+  readonly bound: BoundSlots
+}
+
+/** Whether this steward has asked the member for the slot. Then the member's free room is without it already. */
+type IsAsked = (slot: BoundSlot) => boolean
+
 /** What is kept from one slot of a job. */
 export class KeptRoom {
   /** Why a member was left out that has room for the slot, for a person. */
   reason: Reason | undefined
-  readonly #sources: Sources & { readonly bound: BoundSlots }
+  readonly #sources: KeptSources
+  readonly #isAsked: IsAsked
   readonly #asking: Asking
   readonly #slot: number
   readonly #wanted = new Map<JobId, boolean>()
 
-  constructor(sources: Sources & { readonly bound: BoundSlots }, asking: Asking, slot: number) {
+  constructor(sources: KeptSources, isAsked: IsAsked, asking: Asking, slot: number) {
     this.#sources = sources
+    this.#isAsked = isAsked
     this.#asking = asking
     this.#slot = slot
   }
@@ -118,8 +127,10 @@ export class KeptRoom {
    * A slot that waits for something else, such as another job or its quota, keeps no room. One that backs off or is
    * being restored does.
    */
-  #isWanted({ job, slot, member, forRevert }: BoundSlot): boolean {
+  #isWanted(bound: BoundSlot): boolean {
+    const { job, slot, member, forRevert } = bound
     if (forRevert !== undefined) return true
+    if (this.#isAsked(bound)) return false
     const { inventory } = this.#sources
     if (isMisplaced(job.spec, member, inventory.node(member))) return false
     const use = useOf(slotResources(job.spec))

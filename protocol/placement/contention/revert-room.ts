@@ -1,9 +1,9 @@
 /**
  * A version that asks for less gives nothing back until it has proved itself. Otherwise other jobs would take the
- * difference, and a revert would find neither room nor quota.
+ * difference, and a revert would find neither room nor quota. During the revert, each slot keeps it until its turn.
  */
 import { isCurrent, type Job } from '../job/job.ts'
-import { fallbackOf } from '../job/proven-version.ts'
+import { rollbackTargetOf } from '../job/proven-version.ts'
 import { wasScaledAway } from '../job/stop-reasons.ts'
 import type { Placed } from '../state/placed.ts'
 
@@ -12,7 +12,7 @@ import type { Placed } from '../state/placed.ts'
  * given up its place since. `ofSlot` has the oldest allocation first.
  */
 export function beforeRollout(job: Job | undefined, ofSlot: readonly Placed[]): Placed | undefined {
-  const fallback = job && fallbackOf(job)
+  const fallback = job && rollbackTargetOf(job)
   if (fallback === undefined) return undefined
   for (const placed of ofSlot.toReversed()) {
     const { body } = placed

@@ -82,13 +82,23 @@ export function provenBody(job: Job, proof: 'full' | 'partial'): Value {
 export const fallbackOf = remembered((job: Job): Job | undefined => {
   const { proven, spec } = job
   if (proven === undefined || runsSame(job, proven)) return undefined
-  const { keepsTrying, canary, partition, manual } = spec.update
-  if (manual || (keepsTrying && !canary && !partition)) return undefined
-  if (spec.type !== 'service' || proven.spec.type !== 'service') return undefined
+  if (!wantsFallback(spec) || proven.spec.type !== 'service') return undefined
   if (sharesOtherVolume(proven.spec, spec)) return undefined
   const { isPartial: _, ...version } = proven
   return { ...job, ...version, images: proven.images }
 })
+
+/** The version that a rollback brings. Once the rollback has begun, that is the current one. */
+export function rollbackTargetOf(job: Job): Job | undefined {
+  const { proven, spec } = job
+  if (proven === undefined || !runsSame(job, proven)) return fallbackOf(job)
+  return wantsFallback(spec) ? job : undefined
+}
+
+function wantsFallback({ type, update }: JobSpec): boolean {
+  const { keepsTrying, canary, partition, manual } = update
+  return type === 'service' && !manual && !(keepsTrying && !canary && !partition)
+}
 
 /** The earlier volume has other data, or is gone. A slot might wait for ever for its owner to create it. */
 function sharesOtherVolume(earlier: JobSpec, current: JobSpec): boolean {

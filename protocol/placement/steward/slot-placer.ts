@@ -9,6 +9,7 @@ import type { EffectSink } from '../../contract/effect.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
 import { hasFullDisk } from '../../records/node-conditions.ts'
 import type { Reason } from '../../records/reasons.ts'
+import type { BoundSlot } from '../contention/bound-slots.ts'
 import { Contest } from '../contention/contest.ts'
 import { type Asking, KeptRoom } from '../contention/kept-room.ts'
 import { isBeyondLimit } from '../contention/permits.ts'
@@ -306,16 +307,22 @@ export class SlotPlacer {
   /** Returns the reason if all the room in which the slot would fit is kept for others. */
   whyKept(slot: number, asking: Asking): Reason | undefined {
     if (this.#scarcity.bound.isEmpty) return undefined
-    const kept = new KeptRoom(this.#scarcity, asking, slot)
+    const kept = this.#keptRoom(asking, slot)
     return asking.slotSearch.search(slot, (member) => kept.has(member)).isEmpty
       ? kept.reason
       : undefined
   }
 
+  #keptRoom(asking: Asking, slot: number): KeptRoom {
+    const isAsked = (bound: BoundSlot): boolean =>
+      this.#pending.slotsOf(bound.job.id).get(bound.slot)?.member === bound.member
+    return new KeptRoom(this.#scarcity, isAsked, asking, slot)
+  }
+
   /** A slot that has room already, or has just given it back for its next version, takes none from others. */
   #keptFrom({ slot, old, isChanging }: Wanted, placing: Placing): KeptRoom | undefined {
     if (old !== undefined || isChanging || this.#scarcity.bound.isEmpty) return undefined
-    return new KeptRoom(this.#scarcity, placing, slot)
+    return this.#keptRoom(placing, slot)
   }
 
   /** A job that has waited leaves the room to a more urgent one that has, too. */

@@ -69,6 +69,33 @@ for (const [name, setting] of Object.entries(cases)) {
   })
 }
 
+for (const [name, { memory, limit, fields }] of Object.entries(cases))
+  for (const how of ['automatic', 'manual'])
+    room(`${name}: each instance finds room in the ${how} rollback`, () => {
+      const agents = new Agents({ seed: 1 })
+      agents.start('a', { memory: 2 * memory, disk: 1000 })
+      agents.advance(20 * second)
+      if (limit !== undefined) setQuota(agents, 'shop', { limit: { memory: 2 * limit } })
+      const update = { ...stopFirst, parallel: 3, minHealthy: 0 }
+      const db = (size: number, more = {}) =>
+        job('shop/db', size, { ...fields, count: 3, update: { ...update, ...more } })
+      agents.submit('a', db(600, { parallel: 1 }))
+      agents.advance(60 * second)
+      agents.submit('a', job('shop/w', 200, { count: 9 }))
+      agents.advance(10 * second)
+      agents.submit('a', db(200))
+      agents.advance(10 * second)
+      assert.equal(sizes(agents, 'shop/db'), [200, 200, 200])
+      if (how === 'manual') agents.submit('a', db(600, { parallel: 1 }))
+      else {
+        const all = agents.core('a').view().allocations({ job: 'shop/db' })
+        agents.exit('a', all.find(({ state }) => state === 'running')!.body.id, 3)
+      }
+      agents.advance(120 * second)
+      assert.equal(sizes(agents, 'shop/db'), [600, 600, 600])
+      assert.is(sizes(agents, 'shop/w').length, 1)
+    })
+
 room('a job that halves its size and doubles its count stays within its quota', () => {
   const agents = new Agents({ seed: 1 })
   agents.start('a', { memory: 8000 })
