@@ -37,7 +37,7 @@ interface Collected extends Omit<Copy, 'object'> {
 const runOnce = ['Job', 'Pod']
 
 export interface Restorer extends Reconciler {
-  /** Whether one of these deleted owners is due to come back, directly or after its own owners. */
+  /** Whether one of these deleted owners may come back, directly or after its own owners. An unreadable copy may. */
   isReturning(state: State, owners: readonly OwnerReference[]): boolean
 }
 
@@ -54,6 +54,11 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
     else known.set(id, collected)
     waiting.note(id, [])
     return collected
+  }
+  /** Returns the entry if this agent lacks a part of its copy, or the key. */
+  const unreadEntry = (id: string): Entry | undefined => {
+    const entry = known.has(id) ? undefined : gate.log.entry(id)
+    return entry?.bytes && gate.log.copyOf(entry) === undefined ? entry : undefined
   }
   const workOn = (id: string, state: State): (() => Promise<void>) | undefined => {
     const collected = read(id)
@@ -87,20 +92,19 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
     onDocument: (name) => [entryIdOf(name) ?? waiting.idsWith(shortName(name))].flat(),
     onSpec: (id) => waiting.idsWith(id),
     isReturning(state, owners) {
-      const all = gate.log.ids().flatMap((id) => known.get(id) ?? read(id) ?? [])
-      const byUid = Map.groupBy(all, ({ uid }) => uid)
-      const uids = new Set(owners.map(({ uid }) => uid))
-      for (const uid of uids)
-        for (const collected of byUid.get(uid) ?? []) {
-          if (isNeeded(state, collected)) return true
-          for (const cause of causesOf(state, collected)) uids.add(cause.uid)
-        }
-      return false
+      const all: Collected[] = []
+      // An entry has the name of its object, but the uid is only in the copy.
+      const unread = new Set<string | undefined>()
+      for (const id of gate.log.ids()) {
+        const collected = known.get(id) ?? read(id)
+        if (collected !== undefined) all.push(collected)
+        else unread.add(unreadEntry(id)?.name.split('/').at(-1))
+      }
+      return mayReturn(state, owners, all, unread)
     },
     plan(id, state) {
       // The key of a copy arrives without a record.
-      const unread = known.has(id) ? undefined : gate.log.entry(id)
-      if (unread?.bytes && gate.log.copyOf(unread) === undefined) return { requeueAfterMs: 10_000 }
+      if (unreadEntry(id) !== undefined) return { requeueAfterMs: 10_000 }
       if (workOn(id, state) === undefined) return undefined
       // The entry may have arrived before the deletion of the owner.
       return async () =>
@@ -109,6 +113,25 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
           : { requeueAfterMs: 5000 }
     },
   }
+}
+
+/** `unread` has the names of the objects whose copies this agent cannot read. */
+function mayReturn(
+  state: State,
+  owners: readonly OwnerReference[],
+  all: readonly Collected[],
+  unread: ReadonlySet<string | undefined>,
+): boolean {
+  const byUid = Map.groupBy(all, ({ uid }) => uid)
+  const names = new Map(owners.map(({ uid, name }) => [uid, name]))
+  for (const [uid, name] of names) {
+    if (unread.has(name)) return true
+    for (const collected of byUid.get(uid) ?? []) {
+      if (isNeeded(state, collected)) return true
+      for (const cause of causesOf(state, collected)) names.set(cause.uid, cause.name)
+    }
+  }
+  return false
 }
 
 function collectedOf(entry: Entry, copy: Copy | undefined): Collected | undefined {
