@@ -24,6 +24,7 @@ import { Occupancy } from '../fit/occupancy.ts'
 import { completeSlots } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
 import { rollbackTargetOf } from '../job/proven-version.ts'
+import { madeWayForUpdate } from '../job/stop-reasons.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import { numberedPorts } from '../state/numbered-ports.ts'
@@ -132,18 +133,24 @@ export class BoundSlots {
     const done = spec.type === 'batch' ? completeSlots(job, all) : []
     const filled = new Set([...done, ...live.map(({ body }) => body.slot)])
     const bound: BoundSlot[] = []
-    let free: number | undefined
+    const free: number[] = []
     for (let slot = 0, seen = 0; slot < job.count && seen < slotsMax; slot++) {
       if (filled.has(slot)) continue
       seen++
       const isKept = hasVolumesOf('slot', spec)
       const member = isKept ? this.#inventory.volumes.holderOf(id, slot, spec) : undefined
-      if (member === undefined) free ??= slot
+      if (member === undefined) free.push(slot)
       else bound.push({ job, slot, member, hasVolume: true })
     }
-    // The slots without a volume are all alike, so the next one stands for them.
-    const member = free === undefined ? undefined : this.#onlyNodeFor(job, free, live)
-    if (member !== undefined) bound.push({ job, slot: free!, member, hasVolume: false })
+    // The slots without a volume are all alike, so the next one stands for those that had no room.
+    const member = free.length === 0 ? undefined : this.#onlyNodeFor(job, free[0]!, live)
+    if (member === undefined) return bound
+    const isUpdating = (slot: number): boolean => {
+      const last = ofSlot(all, slot).at(-1)
+      return last?.member === member && madeWayForUpdate(last.body)
+    }
+    for (const slot of free)
+      if (slot === free[0] || isUpdating(slot)) bound.push({ job, slot, member, hasVolume: false })
     return bound
   }
 
