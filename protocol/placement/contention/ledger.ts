@@ -29,6 +29,8 @@ import { growthOf, isNone, least, most, noUse, plus, type Use, useOf } from './u
 export interface FolderUse {
   /** What counts against a limit: see `heldBy`. */
   readonly held: Use
+  /** `held` without the room for rollbacks: see `takenBy`. */
+  readonly taken: Use
   /** What counts against a share: what runs and is not stopping, and what is being stopped for the folder. */
   readonly live: Use
   /** The part of `held` that its jobs could not give back: see `firmSlotsOf`. */
@@ -44,7 +46,7 @@ interface Entry {
   readonly outgrown: Use
 }
 
-const unused: FolderUse = { held: noUse, live: noUse, firm: noUse }
+const unused: FolderUse = { held: noUse, taken: noUse, live: noUse, firm: noUse }
 
 export class Ledger {
   readonly #context: PlacementContext
@@ -107,9 +109,8 @@ export class Ledger {
   /**
    * A slot counts once, with the most that one of its instances takes, so a folder at its limit can still roll out and
    * be drained. The slot keeps its place while its node is lost, and that of a service also between two instances.
-   * During a roll-out it also keeps what a revert would need.
    */
-  heldBy(id: JobId, slot: number): Use {
+  takenBy(id: JobId, slot: number): Use {
     const job = this.#inventory.job(id)
     const all = ofSlot(this.#inventory.allocationsOf(id), slot)
     const counted = all.filter((placed) => this.#takesRoom(placed)).map(useOfInstance)
@@ -117,9 +118,18 @@ export class Ledger {
     // An instance that has ended keeps nothing while an older one runs in its slot.
     const mayKeep = newest !== undefined && (counted.length === 0 || !isEnded(newest.body.state))
     if (mayKeep && keepsPlace(job, newest)) counted.push(placeKeptBy(newest, all))
-    const before = counted.length > 0 ? beforeRollout(job, all) : undefined
-    if (before !== undefined) counted.push(useOfInstance(before))
     return counted.reduce(most, noUse)
+  }
+
+  /**
+   * During a rollout, a slot also keeps what a rollback would need. A new spec can begin such a reservation without a
+   * permit. So it keeps other slots out, but gives this one no right to grow.
+   */
+  heldBy(id: JobId, slot: number, taken = this.takenBy(id, slot)): Use {
+    if (isNone(taken)) return taken
+    const all = ofSlot(this.#inventory.allocationsOf(id), slot)
+    const before = beforeRollout(this.#inventory.job(id), all)
+    return before === undefined ? taken : most(taken, useOfInstance(before))
   }
 
   /** The same for the instance of a system job on one node. */
@@ -143,9 +153,8 @@ export class Ledger {
     const newest = all.at(-1)?.body
     if (job === undefined || newest === undefined || !isEnded(newest.state)) return noUse
     if (madeWayForUpdate(newest) || all.some((placed) => this.#takesRoom(placed))) return noUse
-    const held = this.heldBy(id, slot)
     const need = useOf(slotResources((fallbackOf(job) ?? job).spec))
-    return isNone(growthOf(need, held)) ? noUse : held
+    return isNone(growthOf(need, this.heldBy(id, slot))) ? noUse : this.takenBy(id, slot)
   }
 
   /** What the job alone takes. */
@@ -205,11 +214,12 @@ export class Ledger {
   }
 
   #count(uses: Entry['uses'], sign: 1 | -1): void {
-    for (const { job, held, live, firm } of uses)
+    for (const { job, held, taken, live, firm } of uses)
       for (const folder of foldersOf(job)) {
         const sum = this.#folders.get(folder) ?? unused
         const after = {
           held: plus(sum.held, held, sign),
+          taken: plus(sum.taken, taken, sign),
           live: plus(sum.live, live, sign),
           firm: plus(sum.firm, firm, sign),
         }
@@ -232,11 +242,13 @@ export class Ledger {
     // A system job has the same slot on each node.
     if (job?.spec.type === 'system') {
       const byNode = [...Map.groupBy(all, ({ member }) => member).values()]
-      return [...given, { job: id, held: sumOf(byNode.map(heldByNode)), live, firm: live }]
+      const held = sumOf(byNode.map(heldByNode))
+      return [...given, { job: id, held, taken: held, live, firm: live }]
     }
-    const held = slots.map((n) => this.heldBy(id, n)).filter(({ instances }) => instances > 0)
+    const taken = slots.map((n) => this.takenBy(id, n))
+    const held = slots.map((n, i) => this.heldBy(id, n, taken[i])).filter((use) => !isNone(use))
     const firm = sumOf(held.slice(0, job === undefined ? 0 : firmSlotsOf(job)))
-    return [...given, { job: id, held: sumOf(held), live, firm }]
+    return [...given, { job: id, held: sumOf(held), taken: sumOf(taken), live, firm }]
   }
 
   #isUnfilled(job: Job): boolean {

@@ -14,7 +14,7 @@ import { isWithin } from '../../records/job/job-id.ts'
 import type { Job } from '../job/job.ts'
 import type { PermitRequest } from '../state/message.ts'
 import type { Sources } from './standing.ts'
-import { excessOf, growthOf, isNone, noUse, plus, type Use, useOf } from './use.ts'
+import { excessOf, growthOf, isNone, type Measure, noUse, plus, type Use, useOf } from './use.ts'
 
 export interface SlotUse {
   readonly job: JobId
@@ -33,7 +33,7 @@ interface Permit extends SlotUse {
 const permitMs = 10_000
 
 export function growthBy({ job, slot, host, use }: SlotUse, { ledger }: Sources): Use {
-  return growthOf(use, host === undefined ? ledger.heldBy(job, slot) : ledger.heldOn(job, host))
+  return growthOf(use, host === undefined ? ledger.takenBy(job, slot) : ledger.heldOn(job, host))
 }
 
 /**
@@ -47,12 +47,17 @@ export function beyondLimit(
 ): string | undefined {
   const { rules, ledger } = sources
   for (const { folder, quota } of rules.limitsOf(wanted.job)) {
-    const [growth, asked] = [growthBy(wanted, sources), coming(folder)]
-    const held = plus(ledger.of(folder).held, asked)
-    if (excessOf(growth, quota.limit!, held) === undefined) continue
+    const { job, slot, host, use } = wanted
+    const growth = growthBy(wanted, sources)
+    const unreserved = host === undefined ? growthOf(use, ledger.heldBy(job, slot)) : growth
+    const [{ held, taken }, asked] = [ledger.of(folder), coming(folder)]
+    const excessWith = (more: Use): Measure | undefined =>
+      excessOf(unreserved, quota.limit!, plus(held, more)) ??
+      excessOf(growth, quota.limit!, plus(taken, more))
+    if (excessWith(asked) === undefined) continue
     // A slot may use the places that others of its job have outgrown, unless one of those may just be starting.
     const outgrown = isNone(asked) ? ledger.outgrownBeside(wanted.job, wanted.slot) : noUse
-    const excess = excessOf(growth, quota.limit!, plus(held, outgrown, -1))
+    const excess = excessWith(plus(asked, outgrown, -1))
     if (excess !== undefined)
       return `quota: ${folder} would be over its limit of ${excess} ${quota.limit![excess]}`
   }

@@ -96,6 +96,43 @@ for (const [name, { memory, limit, fields }] of Object.entries(cases))
       assert.is(sizes(agents, 'shop/w').length, 1)
     })
 
+for (const then of [600, 300])
+  room(`a quota holds when a version that kept no room is replaced by ${then} MiB`, () => {
+    const agents = new Agents({ seed: 1 })
+    agents.start('a', { memory: 8000 })
+    agents.advance(20 * second)
+    setQuota(agents, 'shop', { limit: { memory: 2000 } })
+    agents.submit('a', job('shop/db', 600, { count: 3 }))
+    agents.advance(60 * second)
+    agents.submit('a', job('shop/w', 200, { count: 5 }))
+    const update = { ...stopFirst, parallel: 3, minHealthy: 0, keepsTrying: true }
+    agents.submit('a', job('shop/db', 200, { count: 3, update }))
+    agents.advance(15 * second)
+    assert.is(sizes(agents, 'shop/w').length, 5)
+    agents.submit('a', job('shop/db', then, { count: 3 }))
+    agents.advance(200 * second)
+    assert.equal(sizes(agents, 'shop/db').sort(), then === 600 ? [200, 200, 600] : [300, 300, 300])
+  })
+
+room('a pinned job keeps the room of all instances that it replaces at once', () => {
+  const agents = new Agents({ seed: 1 })
+  agents.start('a', { memory: 2000 })
+  agents.advance(20 * second)
+  const update = { ...stopFirst, parallel: 3, minHealthy: 0 }
+  const db = (size: number) => {
+    const spec = job('shop/db', size, { count: 3, constraints: pinned, update })
+    return { ...spec, tasks: [{ ...spec.tasks[0], stopDelay: '3s' }] }
+  }
+  agents.submit('a', db(600))
+  agents.advance(60 * second)
+  agents.submit('a', job('shop/w', 200, { count: 9 }))
+  agents.submit('a', db(200))
+  agents.advance(10 * second)
+  agents.submit('a', db(600))
+  agents.advance(120 * second)
+  assert.equal(sizes(agents, 'shop/db'), [600, 600, 600])
+})
+
 room('a job that halves its size and doubles its count stays within its quota', () => {
   const agents = new Agents({ seed: 1 })
   agents.start('a', { memory: 8000 })
