@@ -6,7 +6,7 @@ import { millisOf } from '../../../../protocol/base/id.ts'
 import { TermIndex } from '../../../../protocol/placement/state/job-index.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { DeletionGate } from '../../../features/deletions/gate.ts'
-import { type Entry, entryIdOf } from '../../../features/deletions/log.ts'
+import { type DeletionLog, type Entry, entryIdOf } from '../../../features/deletions/log.ts'
 import { catalogOf } from '../custom/catalog.ts'
 import { isCustom } from '../objects/groups.ts'
 import { documentOf, parseDocumentName } from '../store/documents.ts'
@@ -55,11 +55,6 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
     waiting.note(id, [])
     return collected
   }
-  /** Returns the entry if this agent lacks a part of its copy, or the key. */
-  const unreadEntry = (id: string): Entry | undefined => {
-    const entry = known.has(id) ? undefined : gate.log.entry(id)
-    return entry?.bytes && gate.log.copyOf(entry) === undefined ? entry : undefined
-  }
   const workOn = (id: string, state: State): (() => Promise<void>) | undefined => {
     const collected = read(id)
     if (collected === undefined) return undefined
@@ -91,20 +86,11 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
     allKeys: () => [...known.keys(), ...gate.log.ids()],
     onDocument: (name) => [entryIdOf(name) ?? waiting.idsWith(shortName(name))].flat(),
     onSpec: (id) => waiting.idsWith(id),
-    isReturning(state, owners) {
-      const all: Collected[] = []
-      // An entry has the name of its object, but the uid is only in the copy.
-      const unread = new Set<string | undefined>()
-      for (const id of gate.log.ids()) {
-        const collected = known.get(id) ?? read(id)
-        if (collected !== undefined) all.push(collected)
-        else unread.add(unreadEntry(id)?.name.split('/').at(-1))
-      }
-      return mayReturn(state, owners, all, unread)
-    },
+    isReturning: (state, owners) =>
+      mayReturn(state, owners, gate.log, (id) => known.get(id) ?? read(id)),
     plan(id, state) {
       // The key of a copy arrives without a record.
-      if (unreadEntry(id) !== undefined) return { requeueAfterMs: 10_000 }
+      if (!known.has(id) && unreadEntry(gate.log, id)) return { requeueAfterMs: 10_000 }
       if (workOn(id, state) === undefined) return undefined
       // The entry may have arrived before the deletion of the owner.
       return async () =>
@@ -115,13 +101,26 @@ export function restorer(store: Store, gate: DeletionGate): Restorer {
   }
 }
 
-/** `unread` has the names of the objects whose copies this agent cannot read. */
+/** Returns the entry if this agent lacks a part of its copy, or the key. */
+function unreadEntry(log: DeletionLog, id: string): Entry | undefined {
+  const entry = log.entry(id)
+  return entry?.bytes && log.copyOf(entry) === undefined ? entry : undefined
+}
+
 function mayReturn(
   state: State,
   owners: readonly OwnerReference[],
-  all: readonly Collected[],
-  unread: ReadonlySet<string | undefined>,
+  log: DeletionLog,
+  read: (id: string) => Collected | undefined,
 ): boolean {
+  const all: Collected[] = []
+  // An entry has the name of its object, but the uid is only in the copy.
+  const unread = new Set<string | undefined>()
+  for (const id of log.ids()) {
+    const collected = read(id)
+    if (collected !== undefined) all.push(collected)
+    else unread.add(unreadEntry(log, id)?.name.split('/').at(-1))
+  }
   const byUid = Map.groupBy(all, ({ uid }) => uid)
   const names = new Map(owners.map(({ uid, name }) => [uid, name]))
   for (const [uid, name] of names) {
