@@ -12,7 +12,8 @@ import { isPresent } from '../../base/member-state.ts'
 import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import { isEnded, isLive } from '../../records/allocation.ts'
 import { hasOnlyRuns, slotResources } from '../../records/job/job.ts'
-import { folderOf, foldersOf } from '../../records/job/job-id.ts'
+import { folderOf, foldersOf, isWithin } from '../../records/job/job-id.ts'
+import { kinds } from '../../records/kinds.ts'
 import { completeSlots } from '../job/batch.ts'
 import type { Job } from '../job/job.ts'
 import { fallbackOf } from '../job/proven-version.ts'
@@ -123,7 +124,7 @@ export class Ledger {
 
   /**
    * During a rollout, a slot also keeps what a rollback would need. A new spec can begin such a reservation without a
-   * permit. So it keeps other slots out, but gives this one no right to grow.
+   * permit. So it keeps other slots out, but this one may use it unchecked only if `predatesLimit`.
    */
   heldBy(id: JobId, slot: number, taken = this.takenBy(id, slot)): Use {
     if (isNone(taken)) return taken
@@ -132,7 +133,24 @@ export class Ledger {
     return before === undefined ? taken : most(taken, useOfInstance(before))
   }
 
-  /** The same for the instance of a system job on one node. */
+  /**
+   * Whether the slot's old instance is older than the folder's limit, and nothing new has started in the folder since
+   * it ended. Then a rollback only restores what the folder had.
+   */
+  predatesLimit(folder: string, id: JobId, slot: number): boolean {
+    const inventory = this.#inventory
+    const own = inventory.allocationsOf(id)
+    const before = beforeRollout(inventory.job(id), ofSlot(own, slot))
+    const limitStamp = this.#context.read(kinds.quota.key(folder))?.stamp ?? 0
+    if (before === undefined || before.body.createdStamp > limitStamp) return false
+    const isLater = ({ body }: Placed): boolean => body.createdStamp > before.stamp
+    if (own.some(({ body }) => ofSlot(own, body.slot).every(isLater))) return false
+    this.#refresh()
+    const others = [...this.#entries.keys()].filter((each) => each !== id && isWithin(folder, each))
+    return !others.some((each) => inventory.allocationsOf(each).some(isLater))
+  }
+
+  /** What `takenBy` is for the instance of a system job on one node. */
   heldOn(id: JobId, host: MemberId): Use {
     return heldByNode(this.#inventory.allocationsOf(id).filter(({ member }) => member === host))
   }

@@ -55,6 +55,7 @@ export function beyondLimit(
       excessOf(unreserved, quota.limit!, plus(held, more)) ??
       excessOf(growth, quota.limit!, plus(taken, more))
     if (excessWith(asked) === undefined) continue
+    if (isNone(unreserved) && ledger.predatesLimit(folder, job, slot)) continue
     // A slot may use the places that others of its job have outgrown, unless one of those may just be starting.
     const outgrown = isNone(asked) ? ledger.outgrownBeside(wanted.job, wanted.slot) : noUse
     const excess = excessWith(plus(asked, outgrown, -1))

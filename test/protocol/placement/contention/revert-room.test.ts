@@ -114,6 +114,22 @@ for (const then of [600, 300])
     assert.equal(sizes(agents, 'shop/db').sort(), then === 600 ? [200, 200, 600] : [300, 300, 300])
   })
 
+room('a revert restores an instance of a folder whose limit was lowered', () => {
+  const agents = new Agents({ seed: 1 })
+  agents.start('a', { memory: 8000, disk: 1000 })
+  agents.advance(20 * second)
+  agents.submit('a', job('shop/db', 600, { volumes }))
+  agents.submit('a', job('shop/w', 200))
+  agents.advance(60 * second)
+  setQuota(agents, 'shop', { limit: { memory: 700 } })
+  agents.submit('a', job('shop/db', 200, { volumes }))
+  agents.advance(10 * second)
+  const all = agents.core('a').view().allocations({ job: 'shop/db' })
+  agents.exit('a', all.find(({ state }) => state === 'running')!.body.id, 3)
+  agents.advance(60 * second)
+  assert.equal(sizes(agents, 'shop/db'), [600])
+})
+
 room('a pinned job keeps the room of all instances that it replaces at once', () => {
   const agents = new Agents({ seed: 1 })
   agents.start('a', { memory: 2000 })
