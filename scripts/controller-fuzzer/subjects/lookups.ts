@@ -6,6 +6,7 @@ import type { Resolution } from '../../../node/tasks/services/resolver/resolutio
 import { Resolver } from '../../../node/tasks/services/resolver/resolver.ts'
 import type { MemberId } from '../../../protocol/base/id.ts'
 import type { ServiceView } from '../../../protocol/contract/service.ts'
+import { announcersOf } from '../../../protocol/discovery/holders.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Node } from '../world/node.ts'
 import type { Subject } from '../world/subject.ts'
@@ -96,7 +97,9 @@ export class Lookups implements Subject {
 
   pending(): string | undefined {
     const nodes = this.#world.nodes()
-    if (nodes.every(({ id }) => this.#isNewcomer(id))) return undefined
+    // Real newcomers catch up, and then announce themselves. These never do.
+    const announcers = announcersOf(nodes.map(({ id }) => id))
+    if (announcers.every((id) => this.#isNewcomer(id))) return undefined
     const placesOf = (service?: ServiceView): unknown[] => [
       service?.address,
       service?.endpoints.map(({ host, port, healthy }) => [host, port, healthy]),
