@@ -2,6 +2,7 @@
 import type { MemberId } from '../base/id.ts'
 import { check } from '../base/schema.ts'
 import { isSameContent, type Value } from '../base/value.ts'
+import { poolCordonOwner } from '../placement/pools/cordon.ts'
 import { kinds } from '../records/kinds.ts'
 import { labelChangesSchema } from '../records/node.ts'
 import { type CommandOf, type Facts, type Outcome, type Rules, refusal } from './command.ts'
@@ -30,9 +31,16 @@ function drain(command: CommandOf<'drain-node'>, facts: Facts): Outcome {
 }
 
 /** A node that drains keeps from now on what it still runs. */
-function cordon({ member, cordoned }: CommandOf<'cordon-node'>, facts: Facts): Outcome {
-  const body = cordoned ? { draining: false, cordoned } : null
-  return write(member, kinds.drain.key(member), body, facts)
+function cordon({ member, cordoned, byPool }: CommandOf<'cordon-node'>, facts: Facts): Outcome {
+  const key = kinds.drain.key(member)
+  const held = facts.record(key)
+  const before = kinds.drain.read(held?.body ?? null)
+  const isInUse = !before?.draining && !before?.cordoned
+  // Another agent may be removing the machine, and relies on its cordon.
+  const poolMayWrite = cordoned ? isInUse : poolCordonOwner(held) === facts.self
+  if (byPool && !poolMayWrite) return { accepted: { created: false, id: member, version: null } }
+  const body = cordoned ? { draining: false, cordoned, ...(byPool && { byPool }) } : null
+  return write(member, key, body, facts)
 }
 
 function label({ member, labels }: CommandOf<'label-node'>, facts: Facts): Outcome {

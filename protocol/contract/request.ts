@@ -183,6 +183,8 @@ export type Step =
       readonly type: 'cordon-node'
       readonly member: MemberId
       readonly cordoned: boolean
+      /** A node pool asks. It replaces no cordon or drain, and ends only the cordon that this member has set for it. */
+      readonly byPool?: true
     })
   /** `labels` has the changes: a label with null is taken away. */
   | (Write & { readonly type: 'label-node'; readonly member: MemberId; readonly labels: unknown })

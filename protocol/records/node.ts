@@ -205,6 +205,8 @@ export const drainSchema = object(
   {
     draining: boolean(),
     cordoned: optional(boolean()),
+    /** The record's author has cordoned the node to remove it from its pool. */
+    byPool: optional(boolean()),
     deadlineMs: optional(natural),
     /** The volumes of slots go to other nodes, too. */
     withVolumes: optional(boolean()),

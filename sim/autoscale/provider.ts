@@ -36,9 +36,10 @@ export class Provider {
     if (step.type === 'grow')
       return this.#grow(this.#shape.pools.find(({ name }) => name === step.pool)!, step.size)
     const member = step.node.id
+    const cordoned = step.type === 'cordon'
     if (step.type !== 'remove')
       return agent.request(
-        { type: 'cordon-node', member, cordoned: step.type === 'cordon', copies: null },
+        { type: 'cordon-node', member, cordoned, byPool: true, copies: null },
         () => {},
       )
     const machine = this.#simulator.byId.get(member)!

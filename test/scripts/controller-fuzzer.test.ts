@@ -45,6 +45,12 @@ test('a reference stays while the copy of its deleted owner cannot be read yet',
   assert.ok(trace.some((line) => line.includes('writes k8s:widgets.example.com:default:o8')))
 })
 
+test('a machine gets no volume while the agent that removes it is frozen', async () => {
+  const { findings, counts } = await runSeed(806_419, { membersMin: 3, membersMax: 7 })
+  assert.equal([...findings], [])
+  assert.ok(counts.get('machines deleted'))
+})
+
 test('a host that restarted alone need not have listed its pods', async () => {
   const { findings, counts } = await runSeed(783_144, { membersMin: 3, membersMax: 7 })
   assert.equal([...findings], [])

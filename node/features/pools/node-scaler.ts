@@ -1,10 +1,12 @@
 /** Asks the operator's hook for machines while slots wait for room, and gives back those that stay empty. */
 import { execFile } from 'node:child_process'
 import type { MemberId } from '../../../protocol/base/id.ts'
+import { poolCordonOwner } from '../../../protocol/placement/pools/cordon.ts'
 import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/keeper.ts'
 import { type PoolsPlan, planPools, scopesOfPlan } from '../../../protocol/placement/pools/plan.ts'
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Backend } from '../../api/backend.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
@@ -13,7 +15,7 @@ import { changeMarkOf } from '../../cluster/checked-view.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { absence } from '../deletions/catch-up.ts'
 import type { DeletionGate } from '../deletions/gate.ts'
-import { absentMembers } from '../deletions/versions.ts'
+import { absentMembers, isGone } from '../deletions/versions.ts'
 import { keysInUse } from '../trust/old-keys.ts'
 import type { PoolsFile } from './config.ts'
 
@@ -85,7 +87,9 @@ export class NodeScaler {
           isStillDue: async () => {
             await evacuate(id)
             this.#requireAllKeys()
-            return isEmpty() && absence(backend.view(), 'all') === undefined
+            return (
+              isEmpty() && this.#staysCordoned(id) && absence(backend.view(), 'all') === undefined
+            )
           },
           carryOut: async () => (isRemoved = await this.#take(step)),
         },
@@ -93,6 +97,13 @@ export class NodeScaler {
     } finally {
       if (!isRemoved) await this.#undo(step)
     }
+  }
+
+  /** The owner of another cordon may end it while the hook runs. The gate has shown that all nodes have this one. */
+  #staysCordoned(member: MemberId): boolean {
+    const view = this.#init.backend.view()
+    const owner = poolCordonOwner(view.record(kinds.drain.key(member)))
+    return owner === undefined || owner === view.self || isGone(view, owner)
   }
 
   /** After a rotation on each side of a network partition, the machine may have the only copy of a key. */
@@ -181,6 +192,7 @@ export class NodeScaler {
       type: 'cordon-node',
       member,
       cordoned,
+      byPool: true,
       copies: null,
     })
     return reply.ok ? undefined : reply.problem.detail

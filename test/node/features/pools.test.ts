@@ -9,6 +9,14 @@ import { withWorld } from '../world.ts'
 const test = suite('retired machines')
 const leave = { type: 'leave-requested', keepTasks: false } as const
 
+function runScaler(world, member, runHook) {
+  const pools = [{ name: 'a', cpu: 4000, memory: 8192, max: 2 }]
+  const config = poolsFileSchema.read({ hook: ['hook'], removeAfter: '10s', pools }, '', [])
+  const { backend, logger, timers, gate, controllers } = world.node(member)
+  const init = { backend, logger, timers, gate, runHook, evacuate: async () => {} }
+  controllers.run(new NodeScaler(config, init).controller)
+}
+
 test(
   'a pool removes a machine only with all nodes, and forgets only that one, also after a restart',
   withWorld(3, async (world) => {
@@ -20,16 +28,9 @@ test(
     world.spawn(request({ type: 'cordon-node', member: stopped, cordoned: true, copies: null }))
     world.agents.tell(stopped, leave)
     await world.advance(30_000)
-    const pools = [{ name: 'a', cpu: 4000, memory: 8192, max: 2 }]
-    const config = poolsFileSchema.read({ hook: ['hook'], removeAfter: '10s', pools }, '', [])
     const asked: string[] = []
-    const runScaler = () => {
-      const { backend, logger, timers, gate, controllers } = world.node('n1')
-      const runHook = async (words) => void asked.push(words[3])
-      const init = { backend, logger, timers, gate, runHook, evacuate: async () => {} }
-      controllers.run(new NodeScaler(config, init).controller)
-    }
-    runScaler()
+    const runHook = async (words) => void asked.push(words[3])
+    runScaler(world, 'n1', runHook)
     await world.advance(60_000)
     assert.equal(asked, [])
     assert.is(world.node('n1').gate.waiting()[0].kind, 'machine')
@@ -44,9 +45,74 @@ test(
     world.agents.tell(removed, leave)
     await world.advance(30_000)
     world.start('n1')
-    runScaler()
+    runScaler(world, 'n1', runHook)
     await world.advance(60_000)
     assert.equal(membersOf(world.node('n2').view()).sort(), ['n1', 'n2', 'n3', stopped])
+  }),
+)
+
+for (const lateMs of [0, 3000])
+  test(
+    `a failed hook ends no cordon on which another agent relies that started ${lateMs} ms later`,
+    withWorld(3, async (world) => {
+      const machine = world.addMachine('n1', { labels: { pool: 'a' } })
+      await world.advance(20_000)
+      const calls = { begun: 0, running: 0 }
+      const failsAfter = (member, ms) => async () => {
+        calls.begun++
+        calls.running++
+        await world.node(member).sleep(ms)
+        calls.running--
+        return 'the cloud fails'
+      }
+      runScaler(world, 'n1', failsAfter('n1', 8000))
+      await world.advance(lateMs)
+      runScaler(world, 'n2', failsAfter('n2', 30_000))
+      const seen = new Set()
+      for (let i = 0; i < 600; i++) {
+        await world.advance(200)
+        const { cordoned } = world.node('n3').view().node(machine)
+        assert.ok(cordoned || calls.running === 0, `after ${i * 200} ms`)
+        if (calls.begun > 0) seen.add(cordoned)
+      }
+      assert.ok(calls.begun > 1, 'a failed call is retried')
+      assert.ok(seen.has(false), 'the machine is used again')
+    }),
+  )
+
+test(
+  'a pool removes a machine that a forgotten agent has cordoned',
+  withWorld(3, async (world) => {
+    const member = world.addMachine('n1', { labels: { pool: 'a' } })
+    await world.advance(20_000)
+    const { request } = world.node('n1')
+    const cordon = { type: 'cordon-node', member, cordoned: true, byPool: true, copies: null }
+    world.spawn(world.node('n2').request(cordon))
+    const asked = []
+    runScaler(world, 'n1', async (words) => void asked.push(words[3]))
+    await world.advance(60_000)
+    assert.equal(asked, [])
+    world.destroy('n2')
+    await world.advance(60_000)
+    world.spawn(request({ type: 'forget-node', member: 'n2', copies: null }))
+    await world.advance(60_000)
+    assert.equal(asked, [member])
+  }),
+)
+
+test(
+  "a pool does not end a person's drain when its hook fails",
+  withWorld(3, async (world) => {
+    const member = world.addMachine('n1', { labels: { pool: 'a' } })
+    await world.advance(20_000)
+    const { request, view } = world.node('n1')
+    runScaler(world, 'n1', async () => {
+      await request({ type: 'drain-node', member, draining: true, copies: null })
+      return 'the cloud fails'
+    })
+    for (let i = 0; i < 600 && !view().node(member).draining; i++) await world.advance(50)
+    await world.advance(3000)
+    assert.ok(view().node(member).draining)
   }),
 )
 
