@@ -51,6 +51,12 @@ test('a machine gets no volume while the agent that removes it is frozen', async
   assert.ok(counts.get('machines deleted'))
 })
 
+test('a node that missed a switch may lack a pod until its host has listed it', async () => {
+  const { findings, counts } = await runSeed(809_096, { membersMin: 3, membersMax: 7 })
+  assert.equal([...findings], [])
+  assert.ok(counts.get('pods expected in lists'))
+})
+
 test('a host that restarted alone need not have listed its pods', async () => {
   const { findings, counts } = await runSeed(783_144, { membersMin: 3, membersMax: 7 })
   assert.equal([...findings], [])

@@ -7,6 +7,7 @@ import { stemOfJob } from '../../../node/compat/kubernetes/store/stems.ts'
 import { Store } from '../../../node/compat/kubernetes/store/store.ts'
 import { type AllocationId, type JobId, millisOf, type Stamp } from '../../../protocol/base/id.ts'
 import type { AllocationBody } from '../../../protocol/records/allocation.ts'
+import { isKept } from '../../../protocol/records/kept.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Node } from '../world/node.ts'
 import type { Subject } from '../world/subject.ts'
@@ -18,6 +19,8 @@ const jobs = ['sharded/a', 'sharded/b', 'sharded/c']
 const constraints = [{ attribute: 'label.pool', operator: '!=', value: 'spare' }]
 /** A host lists a new allocation within this time. */
 const listedMs = 10_000
+/** A host lists a record within this time after it has moved it into a shard. */
+const movedMs = 2000
 
 export class Shards implements Subject {
   readonly #world: World
@@ -102,6 +105,7 @@ export class Shards implements Subject {
       if (atStart !== undefined && listStampOf(host) === atStart) continue
       for (const { id, createdStamp } of runningOn(host, job)) {
         if (millisOf(createdStamp) > host.view().time() - listedMs) continue
+        if (isMovingIntoShard(host, id)) continue
         this.#world.count('pods expected in lists')
         if (!pods.includes(id))
           this.#world.fail('pod lists', `${node.id} does not list ${id}, which runs on ${host.id}`)
@@ -112,6 +116,18 @@ export class Shards implements Subject {
 
 function listStampOf({ id, view }: Node): Stamp | undefined {
   return view().record(kinds.kept.key(id))?.stamp
+}
+
+/**
+ * Until the host's next list, the digests lack the record. So they hide that a node has missed its global version. The
+ * pod watches check that a node which had that version keeps the pod.
+ */
+function isMovingIntoShard({ id: member, view }: Node, id: AllocationId): boolean {
+  const key = kinds.allocation.key(member, id)
+  const { shard, stamp } = view().record(key)!
+  const list = kinds.kept.read(view().record(kinds.kept.key(member))?.body ?? null)
+  const isListedAsGlobal = list !== undefined && isKept(list, key)
+  return shard !== undefined && isListedAsGlobal && millisOf(stamp) > view().time() - movedMs
 }
 
 function runningOn({ id: member, view }: Node, job: JobId): AllocationBody[] {
