@@ -114,7 +114,9 @@ export class Host {
 
   onTasksObserved(observed: TasksObserved, now: Millis, out: EffectSink): void {
     if (this.#phase !== 'observing' && this.#phase !== 'working') return
-    this.allocations.reattach(observed, this.#phase === 'observing', now, out)
+    const isFirst = this.#phase === 'observing'
+    if (isFirst) this.allocations.volumes.reviewAll(now, out)
+    this.allocations.reattach(observed, isFirst, now, out)
     this.#phase = 'working'
     for (const task of observed.tasks) this.#orphans.onTaskObserved(task, this.#step(now, out))
     this.#lost.onTasksObserved(observed)

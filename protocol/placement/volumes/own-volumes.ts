@@ -120,7 +120,11 @@ export class OwnVolumes {
       if (member === this.#context.self) this.#volumes.set(id, body)
     for (const [id, body] of this.#volumes)
       if (this.checkpoints.isMissing(id, body)) this.write(id, body)
-    for (const job of this.#known.restoredJobs()) this.#advanceRestore(job)
+  }
+
+  /** The last agent may have stored a request about a volume, and ended before it acted on it. */
+  reviewAll(now: Millis, out: EffectSink): void {
+    for (const job of new Set(this.all().map(({ body }) => body.job))) this.review(job, now, out)
   }
 
   /** Frees the volumes whose records name an allocation that is gone. A lost write can cause that. */
