@@ -68,7 +68,8 @@ export class OwnNode {
   /** Takes over what people have changed. Others read the labels from this node's own record. */
   settle(now: Millis): void {
     const { replica } = this.#parts
-    const forgottenAt = Math.max(replica.get(this.#forgottenKey)?.stamp ?? 0, replica.retiredBefore)
+    const retiredBefore = replica.retiredBefore(now)
+    const forgottenAt = Math.max(replica.get(this.#forgottenKey)?.stamp ?? 0, retiredBefore)
     if (forgottenAt !== this.#forgottenAt || replica.wasRolledBack !== this.#wasRolledBack) {
       this.#wasRolledBack = replica.wasRolledBack
       this.#forgottenAt = forgottenAt

@@ -63,6 +63,7 @@ export interface ReplicaInit {
 export interface ReplicaParts {
   readonly map: RecordMap
   readonly writer: RecordWriter
+  readonly time: ClusterTime
   readonly log: DeltaLog
   readonly storage: RecordStorage
   readonly tombstones: Tombstones
@@ -131,6 +132,6 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
   })
   const isIsolated = () => hooks.isIsolated?.() === true
   const clientWrites = new ClientWrites({ ...common, applier, gossip, isIsolated })
-  const state = { map, writer, log, storage, tombstones, context, recent, conflicts }
+  const state = { time, map, writer, log, storage, tombstones, context, recent, conflicts }
   return { ...state, ...history, applier, futureRecords, antiEntropy, gossip, clientWrites }
 }

@@ -7,7 +7,14 @@
  */
 
 import { earliest, isDue } from '../base/deadline.ts'
-import type { EffectId, MemberId, Millis, RequestId, Stamp } from '../base/id.ts'
+import {
+  type EffectId,
+  type MemberId,
+  type Millis,
+  millisOf,
+  type RequestId,
+  type Stamp,
+} from '../base/id.ts'
 import { invariant, unreachable } from '../base/invariant.ts'
 import type { Value } from '../base/value.ts'
 import type { EffectSink, Persist } from '../contract/effect.ts'
@@ -278,9 +285,14 @@ export class Replica {
     this.#parts.applier.retire(member, part, Infinity, now)
   }
 
-  /** Other nodes have removed this member's status records before this stamp. */
-  get retiredBefore(): Stamp {
-    return this.#parts.context.retiredBefore(this.self, 'allocations')
+  /**
+   * Other nodes have removed this member's status records before this stamp. It is rounded up to a second, and only a
+   * later node record ends the retirement. So this returns 0 until that second is over.
+   */
+  retiredBefore(now: Millis): Stamp {
+    const { context, time } = this.#parts
+    const before = context.retiredBefore(this.self, 'allocations')
+    return millisOf(before) <= time.at(now) ? before : 0
   }
 
   /** See `RecordApplier.wouldTake`. */

@@ -1,5 +1,6 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { stampAt } from '../../protocol/base/id.ts'
 import { Agents } from '../../scripts/testbed/worlds/agents.ts'
 
 const retirer = suite('records of nodes that are gone')
@@ -70,6 +71,25 @@ retirer('a removed node that was only cut off returns with its running task', ()
   agents.advance(10_000)
   assert.equal(recordsOfE(agents, 'd'), ['alloc', 'node'], 'the old removal no longer counts')
 })
+
+retirer(
+  'a node that is retired in the second of its last write describes itself again afterwards',
+  () => {
+    const agents = cluster()
+    agents.advance(1000 - (agents.now % 1000))
+    const secondEnds = stampAt(agents.now + 1000)
+    agents.submit('e', { id: 'other', constraints: on('e') })
+    agents.advance(200)
+    // A sweep can come after the records of a returning node, and before the news that it is alive.
+    for (const member of 'abcd')
+      agents.core(member).parts.replica.retire('e', 'allocations', agents.now)
+    agents.submit('e', { id: 'third', constraints: on('e') })
+    agents.advance(60_000)
+    const { replica } = agents.core('a').parts
+    assert.is(agents.core('a').view().allocations({ member: 'e' }).length, 3)
+    assert.ok(replica.get('node/e').stamp >= secondEnds, 'the node record ends the retirement')
+  },
+)
 
 const needs = {
   'a volume': { volumes: [{ name: 'data', size: 0 }] },

@@ -57,6 +57,12 @@ test('a node that missed a switch may lack a pod until its host has listed it', 
   assert.ok(counts.get('pods expected in lists'))
 })
 
+test('holders accept the records of a host that was retired while it returned', async () => {
+  const { findings, counts } = await runSeed(813_356, { membersMin: 3, membersMax: 7 })
+  assert.equal([...findings], [])
+  assert.ok(counts.get('switches to 2 holders'))
+})
+
 test('a host that restarted alone need not have listed its pods', async () => {
   const { findings, counts } = await runSeed(783_144, { membersMin: 3, membersMax: 7 })
   assert.equal([...findings], [])
