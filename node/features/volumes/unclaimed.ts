@@ -1,7 +1,11 @@
-/** Removes the copies that abandoned moves have left: no record has named them for a day, and no task has used them. */
+/**
+ * Removes the directories that no record names. Those of abandoned moves go if no task has used them for a day. Those
+ * of deleted volumes remain if the agent ends before it has removed them.
+ */
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
+import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Result } from '../../base/controller/controller.ts'
 import type { Deletion, DeletionGate } from '../deletions/gate.ts'
 import { unclaimed, type VolumeDirectories } from './directories.ts'
@@ -14,25 +18,26 @@ export async function removeUnclaimed(
   gate: DeletionGate,
   view: () => ClusterView,
 ): Promise<Result> {
+  /** Returns why the directory is to go, if it is. Most are in use, and some, such as `lost+found`, are no volumes. */
+  const reasonFor = async (name: string): Promise<string | undefined> => {
+    const mark = await stat(join(directories.directoryOf(name), unclaimed)).catch(() => undefined)
+    const current = view()
+    const list = current.record(kinds.removedVolumes.key(current.self))?.body ?? null
+    const isDeleted = kinds.removedVolumes.read(list)?.ids.includes(name)
+    const isAbandoned = mark !== undefined && Date.now() - mark.mtimeMs > unclaimedMs
+    if (!isDeleted && !isAbandoned) return undefined
+    if (current.volumes().some(({ id }) => id === name)) return undefined
+    return isDeleted ? 'its volume was deleted' : 'its move was abandoned a day ago'
+  }
   const deletions: Deletion[] = []
   for (const name of await directories.list()) {
-    const isStillDue = async (): Promise<boolean> => {
-      const mark = await stat(join(directories.directoryOf(name), unclaimed))
-      return (
-        Date.now() - mark.mtimeMs > unclaimedMs &&
-        view()
-          .volumes()
-          .every(({ id }) => id !== name)
-      )
-    }
-    // Most directories have no mark, and some, such as `lost+found`, are no volumes.
-    if (!(await isStillDue().catch(() => false))) continue
-    const reason = 'its move was abandoned a day ago'
+    const reason = await reasonFor(name).catch(() => undefined)
+    if (reason === undefined) continue
     deletions.push({
       kind: 'volume copy',
       name,
       reason,
-      isStillDue,
+      isStillDue: async () => (await reasonFor(name)) !== undefined,
       carryOut: () => directories.remove(name),
     })
   }

@@ -197,4 +197,17 @@ transfers('a copy goes after a day if no record tells of it and no task has used
   assert.equal((await directories.list()).sort(), ['a.data', known, 'd.data', 'e.data'].sort())
 })
 
+transfers('the directory of a deleted volume goes, if the last agent has left it', async () => {
+  const cluster = new TestCluster(['n1'])
+  cluster.leaveVolumes('db')
+  const { id, member } = cluster.view().volumes()[0]!
+  await mkdir(placeOf(id), all)
+  const gate = gateOf(cluster.agents, new TestBackend(cluster, 'n1'))
+  await removeUnclaimed(directories, gate, () => cluster.view())
+  assert.ok((await directories.list()).includes(id))
+  cluster.apply({ type: 'delete-volume', member, volume: id, isForced: false, copies: null })
+  await removeUnclaimed(directories, gate, () => cluster.view())
+  assert.equal(await directories.list(), ['a.data'])
+})
+
 transfers.run()
