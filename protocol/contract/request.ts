@@ -183,8 +183,8 @@ export type Step =
       readonly type: 'cordon-node'
       readonly member: MemberId
       readonly cordoned: boolean
-      /** A node pool asks. It replaces no cordon or drain, and ends only the cordon that this member has set for it. */
-      readonly byPool?: true
+      /** A node pool asks, for this agent. It replaces no cordon or drain, and ends only that agent's cordon. */
+      readonly poolOwner?: MemberId
     })
   /** `labels` has the changes: a label with null is taken away. */
   | (Write & { readonly type: 'label-node'; readonly member: MemberId; readonly labels: unknown })

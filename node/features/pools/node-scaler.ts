@@ -1,12 +1,10 @@
 /** Asks the operator's hook for machines while slots wait for room, and gives back those that stay empty. */
 import { execFile } from 'node:child_process'
 import type { MemberId } from '../../../protocol/base/id.ts'
-import { poolCordonOwner } from '../../../protocol/placement/pools/cordon.ts'
 import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/keeper.ts'
 import { type PoolsPlan, planPools, scopesOfPlan } from '../../../protocol/placement/pools/plan.ts'
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
-import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Backend } from '../../api/backend.ts'
 import { Controller } from '../../base/controller/controller.ts'
 import type { Timers } from '../../base/controller/timers.ts'
@@ -15,7 +13,7 @@ import { changeMarkOf } from '../../cluster/checked-view.ts'
 import { withoutOurFiles } from '../../tasks/runtime/clean-start.ts'
 import { absence } from '../deletions/catch-up.ts'
 import type { DeletionGate } from '../deletions/gate.ts'
-import { absentMembers, isGone } from '../deletions/versions.ts'
+import { absentMembers } from '../deletions/versions.ts'
 import { keysInUse } from '../trust/old-keys.ts'
 import type { PoolsFile } from './config.ts'
 
@@ -71,9 +69,12 @@ export class NodeScaler {
   async #remove(step: Exclude<PoolStep, { type: 'grow' }>): Promise<void> {
     const { backend, gate, evacuate } = this.#init
     const { id, body } = step.node
+    // The gate shows that all nodes have the same cordons. Another agent may end its own while this hook runs.
     const isEmpty = (): boolean =>
-      this.#plan().pools.some(({ empty }) =>
-        empty.some((node) => node.id === id && (node.cordoned || node.draining)),
+      this.#plan().pools.some(
+        ({ empty, cordons }) =>
+          empty.some((node) => node.id === id && (node.cordoned || node.draining)) &&
+          cordons.every(({ owner }) => owner === backend.self),
       )
     let isRemoved = false
     try {
@@ -87,23 +88,14 @@ export class NodeScaler {
           isStillDue: async () => {
             await evacuate(id)
             this.#requireAllKeys()
-            return (
-              isEmpty() && this.#staysCordoned(id) && absence(backend.view(), 'all') === undefined
-            )
+            return isEmpty() && absence(backend.view(), 'all') === undefined
           },
           carryOut: async () => (isRemoved = await this.#take(step)),
         },
       ])
     } finally {
-      if (!isRemoved) await this.#undo(step)
+      if (!isRemoved) this.#keeper.onFailed(step, this.#init.timers.now())
     }
-  }
-
-  /** The owner of another cordon may end it while the hook runs. The gate has shown that all nodes have this one. */
-  #staysCordoned(member: MemberId): boolean {
-    const view = this.#init.backend.view()
-    const owner = poolCordonOwner(view.record(kinds.drain.key(member)))
-    return owner === undefined || owner === view.self || isGone(view, owner)
   }
 
   /** After a rotation on each side of a network partition, the machine may have the only copy of a key. */
@@ -170,13 +162,8 @@ export class NodeScaler {
     }
     if (failure === undefined) return true
     this.failures++
-    await this.#undo(step)
+    this.#keeper.onFailed(step, this.#init.timers.now())
     return false
-  }
-
-  async #undo(step: PoolStep): Promise<void> {
-    for (const back of this.#keeper.onFailed(step, this.#init.timers.now()))
-      await this.#perform(back)
   }
 
   /** Resolves with why it has failed. */
@@ -192,7 +179,7 @@ export class NodeScaler {
       type: 'cordon-node',
       member,
       cordoned,
-      byPool: true,
+      poolOwner: step.owner,
       copies: null,
     })
     return reply.ok ? undefined : reply.problem.detail

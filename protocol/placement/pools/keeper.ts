@@ -20,6 +20,8 @@ export type PoolStep =
       readonly type: 'cordon' | 'uncordon' | 'remove'
       readonly pool: string
       readonly node: NodeView
+      /** The agent whose cordon it is. */
+      readonly owner: MemberId
     }
 
 export class PoolKeeper {
@@ -35,16 +37,16 @@ export class PoolKeeper {
   /** It has to be called every few seconds. */
   look({ pools }: PoolsPlan, now: Millis): PoolStep[] {
     return pools.flatMap((plan) => {
-      const kept = this.#pools.get(plan.pool.name) ?? new KeptPool(this.#config)
+      const kept = this.#pools.get(plan.pool.name) ?? new KeptPool(this.#config, this.#self)
       this.#pools.set(plan.pool.name, kept)
       const others = { ...plan, empty: plan.empty.filter(({ id }) => id !== this.#self) }
-      return [...kept.grow(plan, now), ...kept.shrink(others, now)]
+      return [...kept.grow(plan, now), ...kept.shrink(others, now), ...kept.uncordon(plan, now)]
     })
   }
 
-  /** The step is tried again once its reason has held for as long again. Returns what has to be taken back. */
-  onFailed(step: PoolStep, now: Millis): PoolStep[] {
-    return this.#pools.get(step.pool)!.onFailed(step, now)
+  /** The step is tried again once its reason has held for as long again. The next look uncordons its node. */
+  onFailed(step: PoolStep, now: Millis): void {
+    this.#pools.get(step.pool)!.onFailed(step, now)
   }
 }
 
@@ -52,15 +54,18 @@ const gapMs = 15_000
 
 class KeptPool {
   readonly #config: Pools
+  readonly #self: MemberId
   readonly #sizes = new RecentCounts()
   #lookedAt = Number.NEGATIVE_INFINITY
   #asked: { readonly size: number; readonly at: Millis } | undefined
   #emptySince = new Map<MemberId, Millis>()
   /** Nodes go one at a time, so the files that they keep for others are copied again in between. */
   #going: { readonly node: NodeView; removedAt?: Millis } | undefined
+  #uncordonAt = new Map<MemberId, Millis>()
 
-  constructor(config: Pools) {
+  constructor(config: Pools, self: MemberId) {
     this.#config = config
+    this.#self = self
   }
 
   /** A machine that has just come has no slots yet, so for a moment the plan asks for one too many. */
@@ -79,15 +84,23 @@ class KeptPool {
     return [{ type: 'grow', pool: pool.name, size: Math.min(pool.max, size + dead), jobs }]
   }
 
-  shrink({ pool, nodes, size, empty }: PoolPlan, now: Millis): PoolStep[] {
+  shrink({ pool, nodes, size, empty, cordons }: PoolPlan, now: Millis): PoolStep[] {
     this.#emptySince = new Map(empty.map(({ id }) => [id, this.#emptySince.get(id) ?? now]))
+    const isOthersTurn = cordons.some(({ owner }) => owner !== this.#self)
+    if (isOthersTurn && this.#going?.removedAt === undefined) {
+      // An agent that has lost the race for the same node keeps its time, so it is next if the winner's hook fails.
+      if (cordons.some(({ owner }) => owner === this.#self)) this.#keep(now)
+      this.#going = undefined
+      return []
+    }
     const isSpare = size === nodes && nodes > pool.min
     if (this.#going !== undefined) return this.#goOn(pool.name, isSpare, now)
     const dueSince = now - timeOf(this.#config, 'removeAfter')
     const node = empty.find(({ id }) => this.#emptySince.get(id)! <= dueSince)
     if (node === undefined || !isSpare) return []
     this.#going = { node }
-    return node.cordoned || node.draining ? [] : [{ type: 'cordon', pool: pool.name, node }]
+    if (node.cordoned || node.draining) return []
+    return [{ type: 'cordon', pool: pool.name, node, owner: this.#self }]
   }
 
   #goOn(pool: string, isSpare: boolean, now: Millis): PoolStep[] {
@@ -95,26 +108,44 @@ class KeptPool {
     const isEmpty = this.#emptySince.has(node.id)
     if (removedAt === undefined && isEmpty && isSpare) {
       this.#going = { node, removedAt: now }
-      return [{ type: 'remove', pool, node }]
+      return [{ type: 'remove', pool, node, owner: this.#self }]
     }
-    if (removedAt === undefined) return this.#keep(pool)
-    if (!isEmpty) this.#going = undefined
-    else if (now >= removedAt + timeOf(this.#config, 'bootTime')) return this.#keep(pool)
+    if (removedAt === undefined) this.#keep(now)
+    else if (!isEmpty) this.#going = undefined
+    else if (now >= removedAt + timeOf(this.#config, 'bootTime')) this.#keep(now)
     return []
   }
 
-  /** A node that a person has cordoned stays so. */
-  #keep(pool: string): PoolStep[] {
-    const { node } = this.#going!
+  #keep(now: Millis): void {
+    if (this.#going === undefined) return
+    const { node } = this.#going
     this.#going = undefined
     this.#emptySince.delete(node.id)
-    return node.cordoned || node.draining ? [] : [{ type: 'uncordon', pool, node }]
+    this.#uncordonAt.set(node.id, now)
   }
 
-  onFailed(step: PoolStep, now: Millis): PoolStep[] {
-    if (step.type !== 'grow') return this.#going === undefined ? [] : this.#keep(step.pool)
-    this.#asked = undefined
-    this.#sizes.note(0, now, timeOf(this.#config, 'addAfter'))
-    return []
+  /**
+   * Ends the cordons that no removal needs any more, and repeats that until they are gone. The hook of an earlier life,
+   * or of a forgotten agent, may still be removing its machine. So such a cordon first gets the boot time.
+   */
+  uncordon({ pool, cordons }: PoolPlan, now: Millis): PoolStep[] {
+    const unused = cordons.filter(
+      ({ node, owner, isOrphaned }) =>
+        isOrphaned || (owner === this.#self && node.id !== this.#going?.node.id),
+    )
+    const later = now + timeOf(this.#config, 'bootTime')
+    this.#uncordonAt = new Map(
+      unused.map(({ node }) => [node.id, this.#uncordonAt.get(node.id) ?? later]),
+    )
+    return unused
+      .filter(({ node }) => now >= this.#uncordonAt.get(node.id)!)
+      .map(({ node, owner }) => ({ type: 'uncordon', pool: pool.name, node, owner }))
+  }
+
+  onFailed(step: PoolStep, now: Millis): void {
+    if (step.type === 'grow') {
+      this.#asked = undefined
+      this.#sizes.note(0, now, timeOf(this.#config, 'addAfter'))
+    } else if (step.node.id === this.#going?.node.id) this.#keep(now)
   }
 }

@@ -17,6 +17,7 @@ import { excessOf, plus, useOf } from '../contention/use.ts'
 import { describeRefusal, refusalOf, requirementsOf } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
 import { isMeantFor } from '../host/admission.ts'
+import { type PoolCordon, poolCordonOf } from './cordon.ts'
 import { type Pool, poolLabel } from './pool.ts'
 
 export interface PoolsPlan {
@@ -40,6 +41,8 @@ export interface PoolPlan {
   readonly jobs: readonly JobId[]
   /** These run nothing but system jobs, and have no volume. */
   readonly empty: readonly NodeView[]
+  /** Its nodes that an agent has cordoned to remove them. */
+  readonly cordons: readonly PoolCordon[]
 }
 
 interface Waiting {
@@ -97,6 +100,7 @@ export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan 
       size: Math.max(pool.min, nodes.length + machines.length),
       down: down.filter(({ body }) => body?.labels[poolLabel] === pool.name).length,
       empty: nodes.filter(isEmpty),
+      cordons: nodes.flatMap((node) => poolCordonOf(node, view) ?? []),
     })),
   }
 }

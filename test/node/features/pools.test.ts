@@ -80,23 +80,66 @@ for (const lateMs of [0, 3000])
     }),
   )
 
+/** Each gets the agent that has just cordoned the machine. */
+const accidents = {
+  restarts(world, owner) {
+    world.agents.kill(owner)
+    world.start(owner)
+    runScaler(world, owner, async () => {})
+  },
+  async 'is forgotten'(world, owner) {
+    world.destroy(owner)
+    await world.advance(60_000)
+    world.spawn(world.node('n3').request({ type: 'forget-node', member: owner, copies: null }))
+  },
+  async 'has a full disk for a minute'(world, owner) {
+    world.agents.fillDisk(owner, true)
+    await world.advance(60_000)
+    world.agents.fillDisk(owner, false)
+  },
+}
+
+for (const [name, happen] of Object.entries(accidents))
+  test(
+    `a machine that is needed again is uncordoned if the owner of its cordon ${name}`,
+    withWorld(3, async (world) => {
+      const machine = world.addMachine('n1', { labels: { pool: 'a' } })
+      await world.advance(20_000)
+      for (const member of ['n1', 'n2']) runScaler(world, member, async () => {})
+      const cordon = () => world.node('n3').view().record(`drain/${machine}`)
+      for (let i = 0; i < 600 && cordon() === undefined; i++) await world.advance(100)
+      await world.advance(200)
+      const constraints = [{ attribute: 'label.pool', operator: '=', value: 'a' }]
+      world.agents.submit('n3', { id: 'web', constraints })
+      await happen(world, cordon().author)
+      await world.advance(330_000)
+      assert.is(world.node('n3').view().job('web').running, 1)
+    }),
+  )
+
 test(
-  'a pool removes a machine that a forgotten agent has cordoned',
+  'an agent with a working hook gets its turn after one whose hook fails',
   withWorld(3, async (world) => {
-    const member = world.addMachine('n1', { labels: { pool: 'a' } })
+    const machine = world.addMachine('n1', { labels: { pool: 'a' } })
     await world.advance(20_000)
-    const { request } = world.node('n1')
-    const cordon = { type: 'cordon-node', member, cordoned: true, byPool: true, copies: null }
-    world.spawn(world.node('n2').request(cordon))
     const asked = []
-    runScaler(world, 'n1', async (words) => void asked.push(words[3]))
+    runScaler(world, 'n1', async () => 'the hook is broken')
+    await world.advance(1500)
+    runScaler(world, 'n2', async (words) => void asked.push(words[3]))
     await world.advance(60_000)
-    assert.equal(asked, [])
-    world.destroy('n2')
-    await world.advance(60_000)
-    world.spawn(request({ type: 'forget-node', member: 'n2', copies: null }))
-    await world.advance(60_000)
-    assert.equal(asked, [member])
+    assert.equal(asked, [machine])
+  }),
+)
+
+test(
+  'two machines of a pool do not remove each other',
+  withWorld(3, async (world) => {
+    const machines = [1, 2].map(() => world.addMachine('n1', { labels: { pool: 'a' } }))
+    await world.advance(20_000)
+    const asked = []
+    for (const member of machines) runScaler(world, member, async (words) => void asked.push(words))
+    await world.advance(120_000)
+    assert.ok(asked.length <= 1, asked.join())
   }),
 )
 

@@ -87,6 +87,7 @@ pooling('new machines are taken to be no larger than those that the pool has', (
 function keeperOf(pool: object, down = 0) {
   const config = configOf(pool)
   const keeper = new PoolKeeper(config, 'self')
+  const cordons = new Map()
   let now = 0
   /** Returns the steps of so many seconds, each with the second in which it came. */
   const look = (
@@ -97,18 +98,17 @@ function keeperOf(pool: object, down = 0) {
     fails = false,
   ) => {
     const views = empty.map((id) => ({ id, cordoned: id === 'cordoned' }) as NodeView)
-    const plan = {
-      stuck: [],
-      pools: [{ pool: config.pools[0]!, nodes, down, size, jobs: [], empty: views }],
-    }
+    const pool = { pool: config.pools[0]!, nodes, down, size, jobs: [], empty: views }
     const steps: string[] = []
-    for (let i = 0; i < seconds; i += 5, now += 5000)
-      for (const step of keeper.look(plan, now))
-        for (const each of [
-          step,
-          ...(fails && step.type !== 'cordon' ? keeper.onFailed(step, now) : []),
-        ])
-          steps.push(`${i} ${each.type} ${each.type === 'grow' ? each.size : each.node.id}`)
+    for (let i = 0; i < seconds; i += 5, now += 5000) {
+      const plan = { stuck: [], pools: [{ ...pool, cordons: [...cordons.values()] }] }
+      for (const step of keeper.look(plan, now)) {
+        if (step.type === 'cordon') cordons.set(step.node.id, step)
+        else if (fails && step.type !== 'uncordon') keeper.onFailed(step, now)
+        else if (step.type !== 'grow') cordons.delete(step.node.id)
+        steps.push(`${i} ${step.type} ${step.type === 'grow' ? step.size : step.node.id}`)
+      }
+    }
     return steps
   }
   return look
@@ -140,7 +140,7 @@ pooling('empty nodes go one at a time, down to min, and never the own one', () =
 pooling('a node that gets work, or that the hook cannot remove, is used again', () => {
   const look = keeperOf(small)
   assert.equal([...look(605, 1, 1, ['x']), ...look(10, 1, 1)], ['600 cordon x', '0 uncordon x'])
-  assert.equal(look(700, 1, 1, ['x'], true), ['600 cordon x', '605 remove x', '605 uncordon x'])
+  assert.equal(look(700, 1, 1, ['x'], true), ['600 cordon x', '605 remove x', '610 uncordon x'])
   assert.equal(look(700, 1, 1, ['cordoned'], true), ['605 remove cordoned'])
 })
 
