@@ -195,6 +195,29 @@ for (const isRolledBack of [true, false])
     assert.is(states().includes('running'), !isRolledBack)
   })
 
+const lastTry = { type: 'batch', restart: { attempts: 0 } }
+for (const [what, fields] of Object.entries({ 'an old volume': { volumes }, 'a batch': lastTry }))
+  test(`${what} is not started when the clock of a rolled-back node is corrected`, () => {
+    for (const lagUs of [0, 20_000, 200_000]) {
+      const cluster = new Cluster({ count: 1 })
+      const { host, other, simulator } = cluster
+      const constraints = [{ attribute: 'node.id', operator: '=', value: host.id }]
+      const spec = { id: 'once', tasks, constraints, ...fields }
+      const command = { type: 'submit-job', spec, mode: 'upsert', copies: null, ifMatch: null }
+      other.request(command, () => {})
+      while (other.core.view().allocations({ job: 'once' }).length === 0) cluster.pass(0.01)
+      if (fields.volumes) cluster.pass(20)
+      const rollBack = cluster.strike('roll-back-disk')
+      cluster.pass(90)
+      let starts = 0
+      simulator.taskWatchers.push({ onBegun: (_, { job }) => job === 'once' && starts++ })
+      simulator.network.setLag(host.index, { min: lagUs, max: lagUs })
+      host.clock.jump(-30 * 3_600_000_000)
+      cluster.bringBack(rollBack, false)
+      assert.is(starts, 0, `with a lag of ${lagUs} µs`)
+    }
+  })
+
 test('a slow node waits for the records of its peers, and revives nothing', () => {
   const cluster = new Cluster({})
   const { host, simulator } = cluster

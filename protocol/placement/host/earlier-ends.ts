@@ -19,6 +19,7 @@ type Init = Pick<OwnAllocationsInit, 'config'> & RivalSources
 
 export class EarlierEnds {
   readonly #init: Init
+  /** Until when each one waits, in steady time. */
   readonly #awaited = new SparseMap<AllocationId, Millis>()
   /** The batches of the journal that may have run since it was written, and have not run in this life. */
   readonly #doubted = new SparseSet<AllocationId>()
@@ -38,7 +39,8 @@ export class EarlierEnds {
     })
     if (!mayHaveEnded) return
     this.#doubted.add(body.id)
-    if (!isAlone(context)) this.#awaited.set(body.id, now + config.unknownMemberMs)
+    if (!isAlone(context))
+      this.#awaited.set(body.id, context.steadyTime(now) + config.unknownMemberMs)
   }
 
   /**
@@ -60,8 +62,9 @@ export class EarlierEnds {
     const { body, mayRun } = runner
     const placed = mayRun ? undefined : this.#init.inventory.allocation(body.id)
     const end = placed?.member === this.#init.context.self ? endBy(placed.body, body) : undefined
-    const until = this.#awaited.get(body.id)
-    if (until !== undefined) {
+    const steadyUntil = this.#awaited.get(body.id)
+    if (steadyUntil !== undefined) {
+      const until = now + steadyUntil - this.#init.context.steadyTime(now)
       // Whoever has taken the slot over knows of no end, and waits to hear whether the old record is true.
       if (end === undefined && now < until && rivalsOf(body, this.#init).length === 0) return until
       this.#awaited.delete(body.id)

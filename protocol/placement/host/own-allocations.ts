@@ -91,6 +91,7 @@ export class OwnAllocations {
   /** By allocation: when it is processed again. */
   readonly #deadlines = new Deadlines()
   #isObserved = false
+  /** In steady time, because `now` leaps when the first peer corrects a clock that was behind. */
   #catchUpUntil: Millis = 0
 
   constructor(init: OwnAllocationsInit) {
@@ -111,7 +112,7 @@ export class OwnAllocations {
 
   restoreVolumes(now: Millis): void {
     this.volumes.restore(now)
-    if (!this.volumes.isEmpty) this.#catchUpUntil = now + catchUpMs
+    if (!this.volumes.isEmpty) this.#catchUpUntil = this.#init.context.steadyTime(now) + catchUpMs
   }
 
   /** Takes up an allocation that the journal has. Which of its tasks run is not known yet. */
@@ -131,7 +132,7 @@ export class OwnAllocations {
     )
     this.roster.add(runner)
     this.records.restore(body)
-    this.#catchUpUntil = now + catchUpMs
+    this.#catchUpUntil = context.steadyTime(now) + catchUpMs
     // Another member may have taken over. There has to be time to hear of it before a task is started again.
     if (known.spec?.type !== 'system' && !isAlone(context))
       runner.hold(now + config.unknownMemberMs)
@@ -383,7 +384,7 @@ export class OwnAllocations {
   /** The instance may have been replaced, and its volumes may be older than the peers know. */
   #holdWhileCatchingUp(runner: AllocationRunner, now: Millis): void {
     const { context } = this.#init
-    if (now >= this.#catchUpUntil || runner.mayRun) return
+    if (context.steadyTime(now) >= this.#catchUpUntil || runner.mayRun) return
     if ((context.disk?.().disk ?? 'current') === 'current') return
     if (isAlone(context) || (!runner.isReviving && runner.body.volumes === undefined)) return
     runner.holdAtLeast(now + catchUpCheckMs, {
