@@ -1,7 +1,7 @@
 /**
  * Tells whether this member knows what happened while it was off. Nodes that were off together do not, even if they are
  * a majority: a node that is absent now may have run batches alone meanwhile. They know once all nodes are back, or one
- * of them has stayed up.
+ * of them has stayed up. All times here are steady times.
  */
 import type { Config } from '../../base/config.ts'
 import type { MemberId, Millis, Stamp } from '../../base/id.ts'

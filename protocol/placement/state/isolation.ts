@@ -43,6 +43,7 @@ export interface IsolationWait {
   readonly reason: Reason
 }
 
+/** Its times are steady times, because `now` leaps when a peer corrects a clock that was behind. */
 interface Episode {
   readonly type: 'stale' | 'minority'
   readonly since: Millis
@@ -68,14 +69,15 @@ export class Isolation {
   }
 
   start(now: Millis): void {
-    const { inventory } = this.#init
+    const { context, inventory } = this.#init
     if (inventory.nodeCount <= 1 || this.#expected() <= 1) return
+    const since = context.steadyTime(now)
     let knownUpTo: Stamp = 0
     for (const id of inventory.jobIds()) knownUpTo = Math.max(knownUpTo, inventory.job(id)!.stamp)
-    this.#episode = { type: 'stale', since: now, knownUpTo }
+    this.#episode = { type: 'stale', since, knownUpTo }
     // In a larger cluster a member has no link to most others, so it cannot tell soon that all are back.
     if (this.#expected() <= this.#init.config.fullMeshMax)
-      this.#downtime = new Downtime(this.#init, knownUpTo, now)
+      this.#downtime = new Downtime(this.#init, knownUpTo, since)
     this.#reviewAt = now + reviewMs
   }
 
@@ -94,23 +96,26 @@ export class Isolation {
     if (this.#downtime === undefined) return
     const reached = this.#reached()
     const areAllBack = reached.length + 1 >= this.#expected()
-    if (this.#downtime.review(reached, areAllBack, now)) this.#downtime = undefined
+    const steady = this.#init.context.steadyTime(now)
+    if (this.#downtime.review(reached, areAllBack, steady)) this.#downtime = undefined
     else this.#reviewAt = now + reviewMs
   }
 
   #reviewEpisode(now: Millis): void {
     const { config, context } = this.#init
     const episode = this.#episode
+    const steady = context.steadyTime(now)
     if (episode === undefined || episode.settledAt !== undefined) {
       if (this.#isCutOff())
-        this.#episode = { type: 'minority', since: now, knownUpTo: context.stamp(now) }
+        this.#episode = { type: 'minority', since: steady, knownUpTo: context.stamp(now) }
       return
     }
-    const isOver = now >= episode.since + config.isolatedWaitMs
+    const isOver = steady >= episode.since + config.isolatedWaitMs
     const isStale = episode.type === 'stale' && !isOver
     if (isStale ? this.#isInformed() : !this.#isCutOff()) {
-      const wasLong = !isOver && now - episode.since > config.unknownMemberMs
-      this.#episode = { ...episode, settledAt: now + (wasLong ? 2 * config.placementSettleMs : 0) }
+      const wasLong = !isOver && steady - episode.since > config.unknownMemberMs
+      const settledAt = steady + (wasLong ? 2 * config.placementSettleMs : 0)
+      this.#episode = { ...episode, settledAt }
     } else if (isStale) this.#reviewAt = now + reviewMs
   }
 
@@ -135,7 +140,7 @@ export class Isolation {
     if (downtime === undefined || job.spec.type !== 'batch') return undefined
     if (this.#submittedAt(job) > downtime.knownUpTo) return undefined
     const name = inventory.node(context.self)?.name ?? context.self
-    const endsAt = downtime.waitsUntil - context.toNow(0)
+    const endsAt = this.#toNow(downtime.waitsUntil) - context.toNow(0)
     return {
       endsAt,
       reviewAt: now + reviewMs,
@@ -163,7 +168,7 @@ export class Isolation {
 
   #waitOf(episode: Episode, act: string, now: Millis): IsolationWait | undefined {
     const { config, context, inventory } = this.#init
-    const until = episode.settledAt ?? episode.since + config.isolatedWaitMs
+    const until = this.#toNow(episode.settledAt ?? episode.since + config.isolatedWaitMs)
     if (now >= until) return undefined
     // A link may have opened, or somebody may have forgotten a node, since the last review.
     const isOpen = episode.type === 'minority' && episode.settledAt === undefined
@@ -182,6 +187,10 @@ export class Isolation {
         message: `${name} ${what}, so it waits for them until ${plainTime(endsAt)} before it ${act}`,
       },
     }
+  }
+
+  #toNow(steady: Millis): Millis {
+    return steady - this.#init.context.steadyTime(0)
   }
 
   /** Two nodes that were off together know no more than each of them, unless they are a majority. */

@@ -7,8 +7,8 @@ const isolation = suite('protocol/placement/isolation')
 const second = 1000
 const minute = 60 * second
 
-function cluster(members: string): Agents {
-  const agents = new Agents({ seed: 2 })
+function cluster(members: string, startMs?: number): Agents {
+  const agents = new Agents({ seed: 2, startMs })
   for (const member of members) agents.start(member, { memory: 1024 })
   agents.advance(5 * second)
   return agents
@@ -32,8 +32,8 @@ function bootWithoutNetwork(agents: Agents, member: string, others: string): voi
 const noteOf = (agents: Agents, member: string, job: string): string =>
   agents.core(member).view().why(job)!.note ?? ''
 
-function withOldState(members: string, off: string): Agents {
-  const agents = cluster(members)
+function withOldState(members: string, off: string, startMs?: number): Agents {
+  const agents = cluster(members, startMs)
   agents.submit('a', { id: 'gone', count: members.length })
   agents.submit('a', { id: 'purge', type: 'batch', schedule: { every: '1m' } })
   agents.advance(15 * second)
@@ -66,6 +66,20 @@ isolation('two of five that boot together know no more than one', () => {
   agents.advance(2 * minute)
   assert.is(agents.starts.length - before, 2)
 })
+
+for (const off of ['e', 'de'])
+  isolation(`a clock that was lost in the boot does not end the wait of ${off}`, () => {
+    const agents = withOldState('abcde', off, Date.UTC(2030, 0))
+    const before = agents.starts.length
+    for (const member of off) {
+      agents.setClock(member, -600 * minute)
+      bootWithoutNetwork(agents, member, 'abcde'.replace(off, ''))
+    }
+    agents.advance(2 * minute)
+    assert.is(agents.starts.length - before, off.length)
+    agents.advance(2 * minute)
+    assert.ok(agents.starts.length - before > off.length, 'the wait ends')
+  })
 
 isolation('in an even split, no side starts scheduled runs before the wait is over', () => {
   const agents = cluster('abcd')
