@@ -10,7 +10,7 @@ import { dotName, type ReplicaRecord } from '../store/record.ts'
 
 /** Agents write these by themselves: Mesos framework state, Kubernetes intents, backup status, and open alerts. */
 const ofAgents =
-  /^(job\/mesos%2F|document\/(mesos:|mesos%2F|k8s-intents:|node-readiness:|version-floors:|backup:status|alerts:open:))/
+  /^(job\/mesos%2F|document\/(mesos:|mesos%2F|k8s-intents:|node-readiness:|version-floors:|backup:status|backup:witness|alerts:open:))/
 
 /** Returns undefined for a key that is not watched. */
 export function subjectOf(key: string): ConflictSubject | undefined {

@@ -67,12 +67,6 @@ const statusSchema = having({
   reporter: optional(anyText),
 })
 
-/**
- * When the newest backup with a current state began. The minority side of a network partition writes the status too,
- * but never this.
- */
-const witnessSchema = having({ at: natural })
-
 export type Schedule = Infer<typeof scheduleSchema>
 export type Attempt = Infer<typeof attemptSchema>
 export type Status = Infer<typeof statusSchema>
@@ -80,13 +74,11 @@ export type Status = Infer<typeof statusSchema>
 export interface Documents {
   readonly schedule: SealedDocument<Schedule>
   readonly status: SealedDocument<Status>
-  readonly witness: SealedDocument<Infer<typeof witnessSchema>>
 }
 
 export function documentsOf(backend: Backend): Documents {
   return {
     schedule: new SealedDocument(backend, ownDocuments.schedule, scheduleSchema),
     status: new SealedDocument(backend, ownDocuments.status, statusSchema),
-    witness: new SealedDocument(backend, ownDocuments.witness, witnessSchema),
   }
 }

@@ -6,7 +6,6 @@ import { buffer } from 'node:stream/consumers'
 import type { VolumeView } from '../../../../protocol/contract/volume-view.ts'
 import type { Backend } from '../../../api/backend.ts'
 import { nodeName } from '../../../api/find.ts'
-import { toWritten } from '../../../api/shapes.ts'
 import type { Timers } from '../../../base/controller/timers.ts'
 import { RequestProblem } from '../../../http/problem.ts'
 import type { TaskArtifacts } from '../../artifacts/task-artifacts.ts'
@@ -36,6 +35,7 @@ import {
   scaledSince,
   type VolumePlan,
 } from './volume-plan.ts'
+import { witness, witnessedAt } from './witness.ts'
 
 const checkMs = 30_000
 
@@ -163,16 +163,15 @@ export class Upload {
     this.#progress.begin('the state of the other nodes')
     this.#isConfirmedByAll = (await gate.doubt('all')) === undefined
     const doubt = this.#isConfirmedByAll ? undefined : await gate.doubt()
-    const { status, witness } = documentsOf(backend)
-    const { since = 0, completeAt = 0 } = status.read() ?? {}
-    const knownUntil = Math.max(since, completeAt, witness.read()?.at ?? 0)
+    const { since = 0, completeAt = 0 } = documentsOf(backend).status.read() ?? {}
+    const knownUntil = Math.max(since, completeAt, witnessedAt(backend.view()))
     if (doubt !== undefined) {
       this.#problems.push(doubt)
       return { knownUntil }
     }
     const unknown = complete.find((each) => each.at > knownUntil && each.at < at)
     if (unknown === undefined)
-      toWritten(await witness.write({ at: Math.max(at, knownUntil, complete[0]?.at ?? 0) }))
+      await witness(backend, Math.max(at, knownUntil, complete[0]?.at ?? 0))
     else
       this.#problems.push(
         `the cluster state may be outdated, because no node that is up knows the backup ${unknown.id}. ` +
