@@ -60,7 +60,7 @@ class KeptPool {
   #asked: { readonly size: number; readonly at: Millis } | undefined
   #emptySince = new Map<MemberId, Millis>()
   /** Nodes go one at a time, so the files that they keep for others are copied again in between. */
-  #going: { readonly node: NodeView; removedAt?: Millis } | undefined
+  #going: { readonly node: NodeView; readonly since: Millis; removedAt?: Millis } | undefined
   #uncordonAt = new Map<MemberId, Millis>()
 
   constructor(config: Pools, self: MemberId) {
@@ -86,11 +86,9 @@ class KeptPool {
 
   shrink({ pool, nodes, size, empty, cordons }: PoolPlan, now: Millis): PoolStep[] {
     this.#emptySince = new Map(empty.map(({ id }) => [id, this.#emptySince.get(id) ?? now]))
-    const isOthersTurn = cordons.some(({ owner }) => owner !== this.#self)
-    if (isOthersTurn && this.#going?.removedAt === undefined) {
-      // An agent that has lost the race for the same node keeps its time, so it is next if the winner's hook fails.
-      if (cordons.some(({ owner }) => owner === this.#self)) this.#keep(now)
-      this.#going = undefined
+    const owners = cordons.map(({ owner }) => owner)
+    if (owners.some((owner) => owner !== this.#self) && this.#going?.removedAt === undefined) {
+      this.#giveWay(owners, now)
       return []
     }
     const isSpare = size === nodes && nodes > pool.min
@@ -98,16 +96,28 @@ class KeptPool {
     const dueSince = now - timeOf(this.#config, 'removeAfter')
     const node = empty.find(({ id }) => this.#emptySince.get(id)! <= dueSince)
     if (node === undefined || !isSpare) return []
-    this.#going = { node }
+    this.#going = { node, since: now }
     if (node.cordoned || node.draining) return []
     return [{ type: 'cordon', pool: pool.name, node, owner: this.#self }]
   }
 
+  /**
+   * If agents have cordoned at the same time, the one with the lowest id waits briefly for the others to give way.
+   * They keep their times, so they are next if its hook fails.
+   */
+  #giveWay(owners: readonly MemberId[], now: Millis): void {
+    if (this.#going === undefined) return
+    const isFirst = owners.toSorted()[0] === this.#self
+    if (isFirst && now < this.#going.since + gapMs) return
+    this.#uncordonAt.set(this.#going.node.id, now)
+    this.#going = undefined
+  }
+
   #goOn(pool: string, isSpare: boolean, now: Millis): PoolStep[] {
-    const { node, removedAt } = this.#going!
+    const { node, since, removedAt } = this.#going!
     const isEmpty = this.#emptySince.has(node.id)
     if (removedAt === undefined && isEmpty && isSpare) {
-      this.#going = { node, removedAt: now }
+      this.#going = { node, since, removedAt: now }
       return [{ type: 'remove', pool, node, owner: this.#self }]
     }
     if (removedAt === undefined) this.#keep(now)

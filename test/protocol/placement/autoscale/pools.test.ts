@@ -137,6 +137,26 @@ pooling('empty nodes go one at a time, down to min, and never the own one', () =
   assert.equal(look(700, 2, 2, ['self', 'z']), [])
 })
 
+pooling('of two agents that cordon different nodes in the same look, one goes on', () => {
+  const config = configOf(small)
+  const agents = ['a', 'b'].map((id) => new PoolKeeper(config, id))
+  const nodes = [{ id: 'x' }, { id: 'y' }]
+  const cordons = new Map()
+  const removed = []
+  for (let now = 0; now <= 630_000 && removed.length === 0; now += 5000) {
+    const pool = { pool: config.pools[0], nodes: 2, down: 0, size: 2, jobs: [] }
+    const steps = agents.flatMap((agent, i) => {
+      const empty = i === 0 ? nodes : nodes.toReversed()
+      return agent.look({ pools: [{ ...pool, empty, cordons: [...cordons.values()] }] }, now)
+    })
+    for (const step of steps)
+      if (step.type === 'cordon') cordons.set(step.node.id, step)
+      else if (step.type === 'uncordon') cordons.delete(step.node.id)
+      else removed.push(`${step.owner} ${step.node.id}`)
+  }
+  assert.equal([removed, [...cordons.keys()]], [['a x'], ['x']])
+})
+
 pooling('a node that gets work, or that the hook cannot remove, is used again', () => {
   const look = keeperOf(small)
   assert.equal([...look(605, 1, 1, ['x']), ...look(10, 1, 1)], ['600 cordon x', '0 uncordon x'])
