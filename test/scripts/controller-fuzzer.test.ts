@@ -39,12 +39,6 @@ test('a namespace that returns after the note of its owner has expired gets its 
   assert.ok(trace.some((line) => line.includes('writes k8s:secrets:o45:o87')))
 })
 
-test('a reference stays while the copy of its deleted owner cannot be read yet', async () => {
-  const { findings, trace } = await runSeed(796_437, { membersMin: 3, membersMax: 7 })
-  assert.equal([...findings], [])
-  assert.ok(trace.some((line) => line.includes('writes k8s:widgets.example.com:default:o8')))
-})
-
 test('a machine gets no volume while the agent that removes it is frozen', async () => {
   const { findings, counts } = await runSeed(806_419, { membersMin: 3, membersMax: 7 })
   assert.equal([...findings], [])

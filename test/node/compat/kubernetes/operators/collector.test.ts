@@ -8,6 +8,7 @@ import { commandOf } from '../../../../../node/compat/shared/commit.ts'
 import { pack } from '../../../../../node/compat/shared/documents.ts'
 import { itemsOf } from '../../../../../node/features/backup/state/items.ts'
 import { restore } from '../../../../../node/features/backup/state/restore.ts'
+import { kinds } from '../../../../../protocol/records/kinds.ts'
 import { memberNamed, type TestCluster } from '../../../api/cluster.ts'
 import { runStarling } from '../../../cli/process.ts'
 import {
@@ -535,6 +536,33 @@ test(
     heal(cluster)
     await one.collect()
     assert.is((await one.ok('GET', `${deployments}/web`)).metadata.ownerReferences[0].name, 'next')
+  }),
+)
+
+test(
+  'a reference stays while the copy of its collected owner is incomplete',
+  withAgents(3, async ([one, two, three], cluster) => {
+    const middle = await configMap(one, 'middle', ownedBy(await configMap(one, 'top')))
+    await configMap(one, 'shared', ownedBy(middle, await configMap(one, 'other')))
+    cutOff(cluster, 'n3')
+    await one.ok('DELETE', `${configMaps}/top`)
+    await one.collect()
+    await three.patch(`${configMaps}/top`, { data: { edited: 'yes' } })
+    const [{ id }] = (await one.ok('GET', '/v1/deletions')).items
+    const name = `deleted:${id}:0`
+    const part = kinds.document.read(cluster.view().record(kinds.document.key(name)).body)
+    cluster.apply(commandOf([{ documents: [{ name, body: null }] }]))
+    heal(cluster)
+    // The first agent still has the copy in memory.
+    await two.collect()
+    assert.equal(await one.names(configMaps), ['other', 'shared', 'top'])
+    cluster.apply(commandOf([{ documents: [{ name, body: part }] }]))
+    await two.collect()
+    await one.ok('DELETE', `${configMaps}/other`)
+    await two.collect()
+    assert.equal(await one.names(configMaps), ['middle', 'shared', 'top'])
+    const { metadata } = await one.ok('GET', `${configMaps}/shared`)
+    assert.equal(metadata.ownerReferences, ownedBy(middle).ownerReferences)
   }),
 )
 
