@@ -4,6 +4,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import { PoolKeeper, type PoolStep } from '../../../protocol/placement/pools/keeper.ts'
 import { type PoolsPlan, planPools, scopesOfPlan } from '../../../protocol/placement/pools/plan.ts'
 import { timeOf } from '../../../protocol/placement/pools/pool.ts'
+import { hookMs } from '../../../protocol/placement/pools/unused-cordons.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
 import type { Backend } from '../../api/backend.ts'
 import { Controller } from '../../base/controller/controller.ts'
@@ -25,7 +26,6 @@ export interface TakenStep {
 }
 
 export const stepsKept = 20
-const hookMs = 120_000
 const failureShownMs = 600_000
 const resyncMaxMs = 5000
 
@@ -63,11 +63,16 @@ export class NodeScaler {
     await this.#forgetRemoved()
     for (const step of this.#keeper.look(this.#plan(), this.#init.timers.now()))
       if (step.type === 'remove' && !this.config.dryRun) await this.#remove(step)
-      else await this.#take(step)
+      else if (step.type !== 'cordon' || this.#areAllPresent()) await this.#take(step)
   }
 
-  async #remove(step: Exclude<PoolStep, { type: 'grow' }>): Promise<void> {
-    const { backend, gate, evacuate } = this.#init
+  /** Otherwise no machine is removed, and a cordon could replace a drain on the other side of a network partition. */
+  #areAllPresent(): boolean {
+    return absence(this.#init.backend.view(), 'all') === undefined
+  }
+
+  async #remove(step: Extract<PoolStep, { type: 'remove' }>): Promise<void> {
+    const { backend, gate, evacuate, timers } = this.#init
     const { id, body } = step.node
     // The gate shows that all nodes have the same cordons. Another agent may end its own while this hook runs.
     const isEmpty = (): boolean =>
@@ -88,13 +93,13 @@ export class NodeScaler {
           isStillDue: async () => {
             await evacuate(id)
             this.#requireAllKeys()
-            return isEmpty() && absence(backend.view(), 'all') === undefined
+            return timers.now() < step.beginBy && isEmpty() && this.#areAllPresent()
           },
           carryOut: async () => (isRemoved = await this.#take(step)),
         },
       ])
     } finally {
-      if (!isRemoved) this.#keeper.onFailed(step, this.#init.timers.now())
+      if (!isRemoved) this.#keeper.onFailed(step, timers.now())
     }
   }
 
@@ -187,10 +192,9 @@ export class NodeScaler {
 }
 
 function describe(step: PoolStep): string {
-  if (step.type !== 'grow') {
-    const done = { cordon: 'cordoned', uncordon: 'used again', remove: 'given back' }[step.type]
-    return `the empty node ${step.node.body!.name} of the pool ${step.pool} is ${done}`
-  }
+  if (step.type === 'remove')
+    return `the empty node ${step.node.body!.name} of the pool ${step.pool} is given back`
+  if (step.type !== 'grow') return `the empty node ${step.node.body!.name} is ${step.type}ed`
   const why = step.jobs.length === 0 ? 'its min' : step.jobs.slice(0, 5).join(', ')
   return `the pool ${step.pool} is asked to grow to ${step.size} for ${why}`
 }

@@ -7,6 +7,7 @@ import type { NodeView } from '../../contract/view.ts'
 import { RecentCounts } from '../autoscale/recent.ts'
 import type { PoolPlan, PoolsPlan } from './plan.ts'
 import { type Pools, timeOf } from './pool.ts'
+import { beginHookWithinMs, UnusedCordons } from './unused-cordons.ts'
 
 export type PoolStep =
   | {
@@ -17,36 +18,53 @@ export type PoolStep =
     }
   /** A node is cordoned one look before it is removed, so that no slot comes to it meanwhile. */
   | {
-      readonly type: 'cordon' | 'uncordon' | 'remove'
-      readonly pool: string
+      readonly type: 'cordon' | 'uncordon'
       readonly node: NodeView
       /** The agent whose cordon it is. */
       readonly owner: MemberId
     }
+  | {
+      readonly type: 'remove'
+      readonly pool: string
+      readonly node: NodeView
+      /** The hook must not begin later. */
+      readonly beginBy: Millis
+    }
 
 export class PoolKeeper {
-  readonly #config: Pools
+  readonly #unused: UnusedCordons
   readonly #self: MemberId
-  readonly #pools = new Map<string, KeptPool>()
+  readonly #pools: ReadonlyMap<string, KeptPool>
 
   constructor(config: Pools, self: MemberId) {
-    this.#config = config
     this.#self = self
+    this.#unused = new UnusedCordons(self, timeOf(config, 'bootTime'))
+    this.#pools = new Map(
+      config.pools.map(({ name }) => [name, new KeptPool(config, self, this.#unused)]),
+    )
   }
 
   /** It has to be called every few seconds. */
-  look({ pools }: PoolsPlan, now: Millis): PoolStep[] {
-    return pools.flatMap((plan) => {
-      const kept = this.#pools.get(plan.pool.name) ?? new KeptPool(this.#config, this.#self)
-      this.#pools.set(plan.pool.name, kept)
-      const others = { ...plan, empty: plan.empty.filter(({ id }) => id !== this.#self) }
-      return [...kept.grow(plan, now), ...kept.shrink(others, now), ...kept.uncordon(plan, now)]
+  look({ pools, cordons }: PoolsPlan, now: Millis): PoolStep[] {
+    const steps = pools.flatMap((plan) => {
+      const kept = this.#pools.get(plan.pool.name)!
+      return [...kept.grow(plan, now), ...kept.shrink(plan, now)]
     })
+    const going = [...this.#pools.values()].map((kept) => kept.going)
+    const unused = cordons.filter(
+      ({ node, owner }) => owner !== this.#self || !going.includes(node.id),
+    )
+    // These come first, because a cordon may be replaced while a slow hook runs.
+    const ends = this.#unused
+      .due(unused, now)
+      .map(({ node, owner }): PoolStep => ({ type: 'uncordon', node, owner }))
+    return [...ends, ...steps]
   }
 
   /** The step is tried again once its reason has held for as long again. The next look uncordons its node. */
   onFailed(step: PoolStep, now: Millis): void {
-    this.#pools.get(step.pool)!.onFailed(step, now)
+    if (step.type === 'grow') this.#pools.get(step.pool)!.onGrowFailed(now)
+    else for (const kept of this.#pools.values()) kept.onRemovalFailed(step.node.id, now)
   }
 }
 
@@ -55,17 +73,24 @@ const gapMs = 15_000
 class KeptPool {
   readonly #config: Pools
   readonly #self: MemberId
+  readonly #unused: UnusedCordons
   readonly #sizes = new RecentCounts()
   #lookedAt = Number.NEGATIVE_INFINITY
   #asked: { readonly size: number; readonly at: Millis } | undefined
   #emptySince = new Map<MemberId, Millis>()
   /** Nodes go one at a time, so the files that they keep for others are copied again in between. */
   #going: { readonly node: NodeView; readonly since: Millis; removedAt?: Millis } | undefined
-  #uncordonAt = new Map<MemberId, Millis>()
+  /** After a failure this agent removes no machine for a while, so an agent with a working hook gets its turn. */
+  #failedAt = Number.NEGATIVE_INFINITY
 
-  constructor(config: Pools, self: MemberId) {
+  constructor(config: Pools, self: MemberId, unused: UnusedCordons) {
     this.#config = config
     this.#self = self
+    this.#unused = unused
+  }
+
+  get going(): MemberId | undefined {
+    return this.#going?.node.id
   }
 
   /** A machine that has just come has no slots yet, so for a moment the plan asks for one too many. */
@@ -84,21 +109,25 @@ class KeptPool {
     return [{ type: 'grow', pool: pool.name, size: Math.min(pool.max, size + dead), jobs }]
   }
 
-  shrink({ pool, nodes, size, empty, cordons }: PoolPlan, now: Millis): PoolStep[] {
+  shrink(plan: PoolPlan, now: Millis): PoolStep[] {
+    const { pool, empty, cordons } = plan
     this.#emptySince = new Map(empty.map(({ id }) => [id, this.#emptySince.get(id) ?? now]))
     const owners = cordons.map(({ owner }) => owner)
     if (owners.some((owner) => owner !== this.#self) && this.#going?.removedAt === undefined) {
       this.#giveWay(owners, now)
       return []
     }
-    const isSpare = size === nodes && nodes > pool.min
-    if (this.#going !== undefined) return this.#goOn(pool.name, isSpare, now)
+    const spare = spareIn(plan).filter(({ id }) => id !== this.#self)
+    if (this.#going !== undefined) return this.#goOn(pool.name, spare, now)
+    // A machine that this agent removed before a restart may still be shutting down.
+    if (cordons.length > 0) return []
+    const since = ({ id }: NodeView): Millis => this.#emptySince.get(id)!
+    const [node] = spare.toSorted((a, b) => since(a) - since(b))
     const dueSince = now - timeOf(this.#config, 'removeAfter')
-    const node = empty.find(({ id }) => this.#emptySince.get(id)! <= dueSince)
-    if (node === undefined || !isSpare) return []
+    if (node === undefined || Math.max(since(node), this.#failedAt) > dueSince) return []
     this.#going = { node, since: now }
     if (node.cordoned || node.draining) return []
-    return [{ type: 'cordon', pool: pool.name, node, owner: this.#self }]
+    return [{ type: 'cordon', node, owner: this.#self }]
   }
 
   /**
@@ -109,53 +138,49 @@ class KeptPool {
     if (this.#going === undefined) return
     const isFirst = owners.toSorted()[0] === this.#self
     if (isFirst && now < this.#going.since + gapMs) return
-    this.#uncordonAt.set(this.#going.node.id, now)
+    this.#unused.release(this.#going.node.id)
     this.#going = undefined
   }
 
-  #goOn(pool: string, isSpare: boolean, now: Millis): PoolStep[] {
+  #goOn(pool: string, spare: readonly NodeView[], now: Millis): PoolStep[] {
     const { node, since, removedAt } = this.#going!
-    const isEmpty = this.#emptySince.has(node.id)
-    if (removedAt === undefined && isEmpty && isSpare) {
+    if (removedAt === undefined && spare.some(({ id }) => id === node.id)) {
       this.#going = { node, since, removedAt: now }
-      return [{ type: 'remove', pool, node, owner: this.#self }]
+      return [{ type: 'remove', pool, node, beginBy: since + beginHookWithinMs }]
     }
-    if (removedAt === undefined) this.#keep(now)
-    else if (!isEmpty) this.#going = undefined
-    else if (now >= removedAt + timeOf(this.#config, 'bootTime')) this.#keep(now)
+    if (removedAt === undefined) this.#keep(node.id)
+    else if (!this.#emptySince.has(node.id)) this.#going = undefined
+    else if (now >= removedAt + timeOf(this.#config, 'bootTime')) this.onRemovalFailed(node.id, now)
     return []
   }
 
-  #keep(now: Millis): void {
-    if (this.#going === undefined) return
-    const { node } = this.#going
+  #keep(node: MemberId): void {
     this.#going = undefined
-    this.#emptySince.delete(node.id)
-    this.#uncordonAt.set(node.id, now)
+    this.#emptySince.delete(node)
+    this.#unused.release(node)
   }
 
-  /**
-   * Ends the cordons that no removal needs any more, and repeats that until they are gone. The hook of an earlier life,
-   * or of a forgotten agent, may still be removing its machine. So such a cordon first gets the boot time.
-   */
-  uncordon({ pool, cordons }: PoolPlan, now: Millis): PoolStep[] {
-    const unused = cordons.filter(
-      ({ node, owner, isOrphaned }) =>
-        isOrphaned || (owner === this.#self && node.id !== this.#going?.node.id),
-    )
-    const later = now + timeOf(this.#config, 'bootTime')
-    this.#uncordonAt = new Map(
-      unused.map(({ node }) => [node.id, this.#uncordonAt.get(node.id) ?? later]),
-    )
-    return unused
-      .filter(({ node }) => now >= this.#uncordonAt.get(node.id)!)
-      .map(({ node, owner }) => ({ type: 'uncordon', pool: pool.name, node, owner }))
+  onGrowFailed(now: Millis): void {
+    this.#asked = undefined
+    this.#sizes.note(0, now, timeOf(this.#config, 'addAfter'))
   }
 
-  onFailed(step: PoolStep, now: Millis): void {
-    if (step.type === 'grow') {
-      this.#asked = undefined
-      this.#sizes.note(0, now, timeOf(this.#config, 'addAfter'))
-    } else if (step.node.id === this.#going?.node.id) this.#keep(now)
+  onRemovalFailed(node: MemberId, now: Millis): void {
+    if (node !== this.going) return
+    this.#failedAt = now
+    this.#keep(node)
   }
+}
+
+/**
+ * Returns the nodes of which one may be removed. Nothing shows whether another agent is removing a node that a person
+ * has cordoned or drained. So such nodes count as removed, in the same order at all agents.
+ */
+function spareIn({ pool, nodes, size, empty, cordons }: PoolPlan): readonly NodeView[] {
+  const surplus = size === nodes ? Math.max(0, nodes - pool.min) : 0
+  const setAside = empty
+    .filter(({ cordoned, draining }) => cordoned || draining)
+    .filter(({ id }) => !cordons.some(({ node }) => node.id === id))
+  if (setAside.length < surplus) return empty
+  return setAside.toSorted((a, b) => (a.id < b.id ? -1 : 1)).slice(0, surplus)
 }

@@ -22,6 +22,8 @@ import { type Pool, poolLabel } from './pool.ts'
 
 export interface PoolsPlan {
   readonly pools: readonly PoolPlan[]
+  /** Also those of nodes that have left their pools. */
+  readonly cordons: readonly PoolCordon[]
   /** No new machine would help these slots. */
   readonly stuck: readonly {
     readonly job: JobId
@@ -93,14 +95,16 @@ export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan 
     view
       .allocations({ member })
       .every(({ body }) => isEnded(body.state) || systemJobs.some(({ id }) => id === body.job))
+  const cordons = present.flatMap((node) => poolCordonOf(node, view) ?? [])
   return {
     stuck,
+    cordons,
     pools: growths.map(({ pool, nodes, machines, jobs }) => ({
       ...{ pool, nodes: nodes.length, jobs: [...jobs] },
       size: Math.max(pool.min, nodes.length + machines.length),
       down: down.filter(({ body }) => body?.labels[poolLabel] === pool.name).length,
       empty: nodes.filter(isEmpty),
-      cordons: nodes.flatMap((node) => poolCordonOf(node, view) ?? []),
+      cordons: cordons.filter(({ node }) => nodes.includes(node)),
     })),
   }
 }

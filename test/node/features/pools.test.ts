@@ -9,13 +9,38 @@ import { withWorld } from '../world.ts'
 const test = suite('retired machines')
 const leave = { type: 'leave-requested', keepTasks: false } as const
 
-function runScaler(world, member, runHook) {
-  const pools = [{ name: 'a', cpu: 4000, memory: 8192, max: 2 }]
+function runScaler(world, member, runHook, { min = 0, evacuate = async () => {} } = {}) {
+  const pools = [{ name: 'a', cpu: 4000, memory: 8192, min, max: 2 }]
   const config = poolsFileSchema.read({ hook: ['hook'], removeAfter: '10s', pools }, '', [])
   const { backend, logger, timers, gate, controllers } = world.node(member)
-  const init = { backend, logger, timers, gate, runHook, evacuate: async () => {} }
+  const init = { backend, logger, timers, gate, runHook, evacuate }
   controllers.run(new NodeScaler(config, init).controller)
 }
+
+async function addMachines(world, count) {
+  const machines = Array.from({ length: count }, () =>
+    world.addMachine('n1', { labels: { pool: 'a' } }),
+  )
+  await world.advance(20_000)
+  return machines
+}
+
+async function advanceUntil(world, isDone) {
+  for (let i = 0; i < 600 && !isDone(); i++) await world.advance(100)
+  assert.ok(isDone())
+}
+
+/** The hook returns at once, and the machine is gone a minute later. */
+function slowCloud(world, removed) {
+  return async ([, verb, , machine]) => {
+    if (verb !== 'remove') return
+    removed.add(machine)
+    world.network.after(60_000, () => world.machines.has(machine) && world.destroy(machine))
+  }
+}
+
+const ask = (world, command) => world.spawn(world.node('n3').request({ ...command, copies: null }))
+const isCordoned = (world, machine) => world.node('n3').view().node(machine).cordoned
 
 test(
   'a pool removes a machine only with all nodes, and forgets only that one, also after a restart',
@@ -117,17 +142,130 @@ for (const [name, happen] of Object.entries(accidents))
     }),
   )
 
+for (const count of [1, 2])
+  test(
+    `an agent with a working hook gets its turn after one whose hook fails, with ${count} machines`,
+    withWorld(3, async (world) => {
+      const machines = await addMachines(world, count)
+      const asked = []
+      runScaler(world, 'n1', async () => 'the hook is broken')
+      await world.advance(1500)
+      runScaler(world, 'n2', async (words) => void asked.push(words[3]))
+      await world.advance(60_000)
+      assert.is(asked.length, 1)
+      assert.ok(machines.includes(asked[0]))
+    }),
+  )
+
 test(
-  'an agent with a working hook gets its turn after one whose hook fails',
+  'a machine that the hook cannot remove does not block the others',
   withWorld(3, async (world) => {
-    const machine = world.addMachine('n1', { labels: { pool: 'a' } })
-    await world.advance(20_000)
+    await addMachines(world, 2)
+    const asked = new Set()
+    runScaler(world, 'n1', async (words) => {
+      asked.add(words[3])
+      return 'the machine is protected'
+    })
+    await world.advance(60_000)
+    assert.is(asked.size, 2)
+  }),
+)
+
+test(
+  'another agent ends the cordon of one that has restarted without pools',
+  withWorld(3, async (world) => {
+    const [machine] = await addMachines(world, 1)
+    runScaler(world, 'n1', async () => {})
+    await advanceUntil(world, () => isCordoned(world, machine))
+    world.agents.kill('n1')
+    world.start('n1')
     const asked = []
-    runScaler(world, 'n1', async () => 'the hook is broken')
-    await world.advance(1500)
     runScaler(world, 'n2', async (words) => void asked.push(words[3]))
+    await world.advance(700_000)
+    assert.equal(asked, [], 'the hook of the owner may have begun late')
     await world.advance(60_000)
     assert.equal(asked, [machine])
+  }),
+)
+
+test(
+  'a hook does not begin so late that another agent could end its cordon meanwhile',
+  withWorld(3, async (world) => {
+    const [machine] = await addMachines(world, 1)
+    const asked = []
+    const evacuate = () => world.node('n1').sleep(310_000)
+    runScaler(world, 'n1', async (words) => void asked.push(words), { evacuate })
+    await advanceUntil(world, () => isCordoned(world, machine))
+    await world.advance(310_000)
+    await advanceUntil(world, () => !isCordoned(world, machine))
+    assert.equal(asked, [])
+  }),
+)
+
+test(
+  'a machine that leaves its pool is uncordoned',
+  withWorld(3, async (world) => {
+    const [member] = await addMachines(world, 1)
+    runScaler(world, 'n1', async () => {})
+    await advanceUntil(world, () => isCordoned(world, member))
+    ask(world, { type: 'label-node', member, labels: { pool: null } })
+    await world.advance(30_000)
+    assert.not(isCordoned(world, member))
+  }),
+)
+
+test(
+  'a pool keeps its min if a person has cordoned the machine that another agent removes',
+  withWorld(3, async (world) => {
+    const [used, member] = await addMachines(world, 2)
+    const constraints = [{ attribute: 'node.id', operator: '=', value: used }]
+    world.agents.submit('n3', { id: 'web', constraints })
+    ask(world, { type: 'cordon-node', member, cordoned: true })
+    await world.advance(5000)
+    const removed = new Set()
+    runScaler(world, 'n1', slowCloud(world, removed), { min: 1 })
+    await advanceUntil(world, () => removed.size > 0)
+    ask(world, { type: 'delete-job', job: 'web', ifMatch: null })
+    await world.advance(2000)
+    runScaler(world, 'n2', slowCloud(world, removed), { min: 1 })
+    await world.advance(120_000)
+    assert.equal([...removed], [member])
+  }),
+)
+
+test(
+  'a pool keeps its min if its agent restarts while a machine shuts down',
+  withWorld(3, async (world) => {
+    const [used, empty] = await addMachines(world, 2)
+    const constraints = [{ attribute: 'node.id', operator: '=', value: used }]
+    world.agents.submit('n3', { id: 'web', constraints })
+    await world.advance(5000)
+    const removed = new Set()
+    runScaler(world, 'n1', slowCloud(world, removed), { min: 1 })
+    await advanceUntil(world, () => removed.size > 0)
+    ask(world, { type: 'delete-job', job: 'web', ifMatch: null })
+    await world.advance(2000)
+    world.agents.kill('n1')
+    world.start('n1')
+    runScaler(world, 'n1', slowCloud(world, removed), { min: 1 })
+    await world.advance(120_000)
+    assert.equal([...removed], [empty])
+  }),
+)
+
+test(
+  "a pool behind a network partition does not replace a person's drain",
+  withWorld(3, async (world) => {
+    const [member] = await addMachines(world, 1)
+    world.network.partition(['n1', member], ['n2', 'n3'])
+    await world.advance(3000)
+    ask(world, { type: 'drain-node', member, draining: true })
+    await world.advance(30_000)
+    runScaler(world, 'n1', async () => 'the cloud fails')
+    await world.advance(60_000)
+    world.network.healAll()
+    await world.advance(20_000)
+    assert.ok(world.node('n3').view().node(member).draining)
   }),
 )
 

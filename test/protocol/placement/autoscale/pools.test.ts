@@ -84,6 +84,11 @@ pooling('new machines are taken to be no larger than those that the pool has', (
   assert.equal([pools[0]!.size, stuck[0]!.reason], [1, 'small: cpu: needs 2000, 1000 free'])
 })
 
+function planWith(pool, steps) {
+  const cordons = [...steps.values()].map(({ node, owner }) => ({ id: node.id, node, owner }))
+  return { stuck: [], cordons, pools: [{ ...pool, cordons }] }
+}
+
 function keeperOf(pool: object, down = 0) {
   const config = configOf(pool)
   const keeper = new PoolKeeper(config, 'self')
@@ -101,7 +106,7 @@ function keeperOf(pool: object, down = 0) {
     const pool = { pool: config.pools[0]!, nodes, down, size, jobs: [], empty: views }
     const steps: string[] = []
     for (let i = 0; i < seconds; i += 5, now += 5000) {
-      const plan = { stuck: [], pools: [{ ...pool, cordons: [...cordons.values()] }] }
+      const plan = planWith(pool, cordons)
       for (const step of keeper.look(plan, now)) {
         if (step.type === 'cordon') cordons.set(step.node.id, step)
         else if (fails && step.type !== 'uncordon') keeper.onFailed(step, now)
@@ -147,12 +152,12 @@ pooling('of two agents that cordon different nodes in the same look, one goes on
     const pool = { pool: config.pools[0], nodes: 2, down: 0, size: 2, jobs: [] }
     const steps = agents.flatMap((agent, i) => {
       const empty = i === 0 ? nodes : nodes.toReversed()
-      return agent.look({ pools: [{ ...pool, empty, cordons: [...cordons.values()] }] }, now)
+      return agent.look(planWith({ ...pool, empty }, cordons), now)
     })
     for (const step of steps)
       if (step.type === 'cordon') cordons.set(step.node.id, step)
       else if (step.type === 'uncordon') cordons.delete(step.node.id)
-      else removed.push(`${step.owner} ${step.node.id}`)
+      else removed.push(`${cordons.get(step.node.id).owner} ${step.node.id}`)
   }
   assert.equal([removed, [...cordons.keys()]], [['a x'], ['x']])
 })
