@@ -43,7 +43,7 @@ export class Waiting {
     const witness = holderOf(this.#simulator, this.#simulator.up()[0]!, id)
     const job = witness.core.view().job(id)
     if (job === undefined) return false
-    if (this.#isQuarantined(job, witness) || this.#isAtQuota(job, witness)) return true
+    if (this.#isQuarantined(job, witness) || this.#isAtQuota(job, slot, witness)) return true
     const holders = this.#holdersOf(job, slot, witness)
     if (holders.some(({ isDestroyed }) => isDestroyed)) return true
     if (isSplit(job, slot, witness) || isRolledBack(job, slot, witness)) return true
@@ -118,13 +118,15 @@ export class Waiting {
   }
 
   /** A share bounds a folder, too, as far as its instances cannot be preempted. */
-  #isAtQuota({ id, activeSpec }: JobView, witness: Machine): boolean {
+  #isAtQuota({ id, activeSpec }: JobView, slot: number, witness: Machine): boolean {
     const quotas = witness.core.view().quotas().quotas
     const need = useOfSlot(slotResources(activeSpec))
     return quotas.some((quota) => {
       if (!isWithin(quota.folder, id)) return false
       const tasks = this.#simulator.machines.flatMap(({ runtime }) => runtime.running())
-      const kept = [...keptPlaces(witness, id), ...keptForRollbacks(witness, id)]
+      const kept = [...keptPlaces(witness), ...keptForRollbacks(witness)].filter(
+        (place) => place.job !== id || place.slot !== slot,
+      )
       const used = useOfFolder(quota.folder, [...tasks, ...kept], Math.max)
       const share = mayBorrow(quota) ? (quota.share ?? { cpu: 0 }) : {}
       const bounds: readonly Partial<typeof used>[] = [quota.limit ?? {}, share]
@@ -181,10 +183,10 @@ function isSplit({ id, activeSpec }: JobView, slot: number, { core }: Machine): 
   return byMember.size > 1 && [...byMember.values()].every(isPartial)
 }
 
-/** A slot of a service keeps its place in a quota while it has no instance. These are the slots of other jobs. */
-function keptPlaces({ core }: Machine, except: string): Taken[] {
+/** A slot of a service keeps its place in a quota while it has no instance. */
+function keptPlaces({ core }: Machine): Taken[] {
   const view = core.view()
-  const services = view.jobs((id) => id !== except).filter(({ spec }) => spec.type === 'service')
+  const services = view.jobs().filter(({ spec }) => spec.type === 'service')
   return services.flatMap(({ id, count }) => {
     const last = new Map(view.allocations({ job: id }).map(({ body }) => [body.slot, body]))
     return [...last.values()].filter(({ slot }) => slot < count)
@@ -192,25 +194,21 @@ function keptPlaces({ core }: Machine, except: string): Taken[] {
 }
 
 /**
- * Until a newer version is stable, a slot of another job also keeps the size that it had in the last stable one.
+ * Until a newer version is stable, a slot also keeps the size that it had in the last stable one.
  * A preemption or a scale-down ends that.
  */
-function keptForRollbacks({ core }: Machine, except: string): Taken[] {
+function keptForRollbacks({ core }: Machine): Taken[] {
   const view = core.view()
-  return view
-    .jobs((id) => id !== except)
-    .flatMap(({ id, count, version }) => {
-      const stable = kinds.proven.read(view.record(kinds.proven.key(id))?.body ?? null)?.version
-      if (stable === version) return []
-      const bodies = view.allocations({ job: id }).map(({ body }) => body)
-      const slots = Map.groupBy(bodies, ({ slot }) => slot).values()
-      return [...slots].flatMap((ofSlot) => {
-        const gaveUp = ofSlot.findLastIndex((body) => body.preemptedFor || wasScaledAway(body))
-        return ofSlot
-          .slice(gaveUp + 1)
-          .filter((body) => body.version === stable && body.slot < count)
-      })
+  return view.jobs().flatMap(({ id, count, version }) => {
+    const stable = kinds.proven.read(view.record(kinds.proven.key(id))?.body ?? null)?.version
+    if (stable === version) return []
+    const bodies = view.allocations({ job: id }).map(({ body }) => body)
+    const slots = Map.groupBy(bodies, ({ slot }) => slot).values()
+    return [...slots].flatMap((ofSlot) => {
+      const gaveUp = ofSlot.findLastIndex((body) => body.preemptedFor || wasScaledAway(body))
+      return ofSlot.slice(gaveUp + 1).filter((body) => body.version === stable && body.slot < count)
     })
+  })
 }
 
 /** Such a node has also used the part of its share that is kept for new instances. */
