@@ -32,16 +32,17 @@ function drain(command: CommandOf<'drain-node'>, facts: Facts): Outcome {
 
 /** A node that drains keeps from now on what it still runs. */
 function cordon(command: CommandOf<'cordon-node'>, facts: Facts): Outcome {
-  const { member, cordoned, poolOwner } = command
-  const byPool = poolOwner !== undefined
+  const { member, cordoned, pool } = command
   const key = kinds.drain.key(member)
   const held = facts.record(key)
   const before = kinds.drain.read(held?.body ?? null)
   const isInUse = !before?.draining && !before?.cordoned
   // Another agent may be removing the machine, and relies on its cordon.
-  const poolMayWrite = cordoned ? isInUse : poolCordonOwner(held) === poolOwner
-  if (byPool && !poolMayWrite) return { accepted: { created: false, id: member, version: null } }
-  const body = cordoned ? { draining: false, cordoned, ...(byPool && { byPool }) } : null
+  const poolMayWrite = cordoned ? isInUse : poolCordonOwner(held) === pool?.owner
+  if (pool && !poolMayWrite) return { accepted: { created: false, id: member, version: null } }
+  const body = cordoned
+    ? { draining: false, cordoned, ...(pool && { removalMs: pool.removalMs }) }
+    : null
   return write(member, key, body, facts)
 }
 

@@ -184,7 +184,7 @@ export type Step =
       readonly member: MemberId
       readonly cordoned: boolean
       /** A node pool asks, for this agent. It replaces no cordon or drain, and ends only that agent's cordon. */
-      readonly poolOwner?: MemberId
+      readonly pool?: { readonly owner: MemberId; readonly removalMs: number }
     })
   /** `labels` has the changes: a label with null is taken away. */
   | (Write & { readonly type: 'label-node'; readonly member: MemberId; readonly labels: unknown })

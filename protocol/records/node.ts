@@ -205,8 +205,8 @@ export const drainSchema = object(
   {
     draining: boolean(),
     cordoned: optional(boolean()),
-    /** The record's author has cordoned the node to remove it from its pool. */
-    byPool: optional(boolean()),
+    /** The record's author has cordoned the node to remove it from its pool. That takes at most this long. */
+    removalMs: optional(natural),
     deadlineMs: optional(natural),
     /** The volumes of slots go to other nodes, too. */
     withVolumes: optional(boolean()),

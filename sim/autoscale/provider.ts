@@ -39,7 +39,7 @@ export class Provider {
     const cordoned = step.type === 'cordon'
     if (step.type !== 'remove')
       return agent.request(
-        { type: 'cordon-node', member, cordoned, poolOwner: step.owner, copies: null },
+        { type: 'cordon-node', member, cordoned, pool: step.cordon, copies: null },
         () => {},
       )
     const machine = this.#simulator.byId.get(member)!

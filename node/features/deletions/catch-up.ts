@@ -8,7 +8,7 @@ import type { MemberId } from '../../../protocol/base/id.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import type { Schema } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import { factsOf, hasLeft } from '../../../protocol/placement/state/forgotten.ts'
+import { hasLeft } from '../../../protocol/placement/state/forgotten.ts'
 import { compareRecords } from '../../../protocol/replication/store/record.ts'
 import type { Backend } from '../../api/backend.ts'
 import { nodeName } from '../../api/find.ts'
@@ -19,6 +19,7 @@ import { usageLimits } from '../../base/limits.ts'
 import { named } from '../../base/named.ts'
 import {
   absentMembers,
+  factsOf,
   hashesOf,
   isGone,
   membersOf,

@@ -7,12 +7,7 @@ import { limits } from '../../../protocol/base/limits.ts'
 import { isPresent } from '../../../protocol/base/member-state.ts'
 import { boolean, type Infer, list, natural, object } from '../../../protocol/base/schema.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
-import {
-  factsOf,
-  hasLeft,
-  isGoneForGood,
-  isMissing,
-} from '../../../protocol/placement/state/forgotten.ts'
+import { hasLeft, isGoneForGood, isMissing } from '../../../protocol/placement/state/forgotten.ts'
 import { conditionOf } from '../../../protocol/records/condition.ts'
 import { kindOf, kinds } from '../../../protocol/records/kinds.ts'
 import { anyText } from '../../api/shapes.ts'
@@ -72,6 +67,13 @@ function isReclaimed(view: ClusterView, member: MemberId): boolean {
 
 export function isGone(view: ClusterView, member: MemberId): boolean {
   return isGoneForGood(factsOf(view), member)
+}
+
+export function factsOf(view: ClusterView): Parameters<typeof isMissing>[0] {
+  return {
+    read: (key) => (view.record(key)?.body ? view.record(key) : undefined),
+    stateOf: (id) => view.memberState(id),
+  }
 }
 
 export async function hashesOf(view: ClusterView): Promise<string> {

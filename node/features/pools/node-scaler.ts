@@ -63,21 +63,27 @@ export class NodeScaler {
     await this.#forgetRemoved()
     for (const step of this.#keeper.look(this.#plan(), this.#init.timers.now()))
       if (step.type === 'remove' && !this.config.dryRun) await this.#remove(step)
-      else if (step.type !== 'cordon' || this.#areAllPresent()) await this.#take(step)
+      else if (this.#mayTake(step)) await this.#take(step)
   }
 
-  /** Otherwise no machine is removed, and a cordon could replace a drain on the other side of a network partition. */
-  #areAllPresent(): boolean {
-    return absence(this.#init.backend.view(), 'all') === undefined
+  /** A write could replace a person's drain on the other side of a network partition. */
+  #mayTake(step: PoolStep): boolean {
+    if (step.type === 'grow' || step.type === 'remove') return true
+    const { backend } = this.#init
+    const { owner } = step.cordon
+    // Its machine may be needed, also while another node is down.
+    if (step.type === 'uncordon' && owner === backend.self) return true
+    return absentMembers(backend.view()).every((member) => member === owner)
   }
 
   async #remove(step: Extract<PoolStep, { type: 'remove' }>): Promise<void> {
     const { backend, gate, evacuate, timers } = this.#init
     const { id, body } = step.node
     // The gate shows that all nodes have the same cordons. Another agent may end its own while this hook runs.
-    const isEmpty = (): boolean =>
+    const isSpare = (): boolean =>
       this.#plan().pools.some(
-        ({ empty, cordons }) =>
+        ({ pool, nodes, empty, cordons }) =>
+          nodes > pool.min &&
           empty.some((node) => node.id === id && (node.cordoned || node.draining)) &&
           cordons.every(({ owner }) => owner === backend.self),
       )
@@ -93,7 +99,11 @@ export class NodeScaler {
           isStillDue: async () => {
             await evacuate(id)
             this.#requireAllKeys()
-            return timers.now() < step.beginBy && isEmpty() && this.#areAllPresent()
+            if (timers.now() >= step.beginBy)
+              throw new Error(
+                `fetching the files of ${body!.name} took too long, so its removal is postponed`,
+              )
+            return isSpare() && absence(backend.view(), 'all') === undefined
           },
           carryOut: async () => (isRemoved = await this.#take(step)),
         },
@@ -184,7 +194,7 @@ export class NodeScaler {
       type: 'cordon-node',
       member,
       cordoned,
-      poolOwner: step.owner,
+      pool: step.cordon,
       copies: null,
     })
     return reply.ok ? undefined : reply.problem.detail

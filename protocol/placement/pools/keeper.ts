@@ -5,9 +5,10 @@
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
 import type { NodeView } from '../../contract/view.ts'
 import { RecentCounts } from '../autoscale/recent.ts'
+import type { PoolCordon } from './cordon.ts'
 import type { PoolPlan, PoolsPlan } from './plan.ts'
 import { type Pools, timeOf } from './pool.ts'
-import { beginHookWithinMs, UnusedCordons } from './unused-cordons.ts'
+import { beginHookWithinMs, hookMs, UnusedCordons } from './unused-cordons.ts'
 
 export type PoolStep =
   | {
@@ -20,8 +21,7 @@ export type PoolStep =
   | {
       readonly type: 'cordon' | 'uncordon'
       readonly node: NodeView
-      /** The agent whose cordon it is. */
-      readonly owner: MemberId
+      readonly cordon: Pick<PoolCordon, 'owner' | 'removalMs'>
     }
   | {
       readonly type: 'remove'
@@ -57,7 +57,13 @@ export class PoolKeeper {
     // These come first, because a cordon may be replaced while a slow hook runs.
     const ends = this.#unused
       .due(unused, now)
-      .map(({ node, owner }): PoolStep => ({ type: 'uncordon', node, owner }))
+      .map(
+        ({ node, owner, removalMs }): PoolStep => ({
+          type: 'uncordon',
+          node,
+          cordon: { owner, removalMs },
+        }),
+      )
     return [...ends, ...steps]
   }
 
@@ -127,7 +133,8 @@ class KeptPool {
     if (node === undefined || Math.max(since(node), this.#failedAt) > dueSince) return []
     this.#going = { node, since: now }
     if (node.cordoned || node.draining) return []
-    return [{ type: 'cordon', node, owner: this.#self }]
+    const removalMs = beginHookWithinMs + hookMs + timeOf(this.#config, 'bootTime')
+    return [{ type: 'cordon', node, cordon: { owner: this.#self, removalMs } }]
   }
 
   /**
@@ -176,11 +183,7 @@ class KeptPool {
  * Returns the nodes of which one may be removed. Nothing shows whether another agent is removing a node that a person
  * has cordoned or drained. So such nodes count as removed, in the same order at all agents.
  */
-function spareIn({ pool, nodes, size, empty, cordons }: PoolPlan): readonly NodeView[] {
+function spareIn({ pool, nodes, size, empty, setAside }: PoolPlan): readonly NodeView[] {
   const surplus = size === nodes ? Math.max(0, nodes - pool.min) : 0
-  const setAside = empty
-    .filter(({ cordoned, draining }) => cordoned || draining)
-    .filter(({ id }) => !cordons.some(({ node }) => node.id === id))
-  if (setAside.length < surplus) return empty
-  return setAside.toSorted((a, b) => (a.id < b.id ? -1 : 1)).slice(0, surplus)
+  return setAside.length < surplus ? empty : setAside.slice(0, surplus)
 }

@@ -17,7 +17,7 @@ import { excessOf, plus, useOf } from '../contention/use.ts'
 import { describeRefusal, refusalOf, requirementsOf } from '../fit/feasibility.ts'
 import { Occupancy } from '../fit/occupancy.ts'
 import { isMeantFor } from '../host/admission.ts'
-import { type PoolCordon, poolCordonOf } from './cordon.ts'
+import { type PoolCordon, poolCordonOf, setAsideByPeople } from './cordon.ts'
 import { type Pool, poolLabel } from './pool.ts'
 
 export interface PoolsPlan {
@@ -43,6 +43,8 @@ export interface PoolPlan {
   readonly jobs: readonly JobId[]
   /** These run nothing but system jobs, and have no volume. */
   readonly empty: readonly NodeView[]
+  /** The empty nodes that a person has cordoned or drained, the earliest first. */
+  readonly setAside: readonly NodeView[]
   /** Its nodes that an agent has cordoned to remove them. */
   readonly cordons: readonly PoolCordon[]
 }
@@ -99,13 +101,19 @@ export function planPools(view: ClusterView, pools: readonly Pool[]): PoolsPlan 
   return {
     stuck,
     cordons,
-    pools: growths.map(({ pool, nodes, machines, jobs }) => ({
-      ...{ pool, nodes: nodes.length, jobs: [...jobs] },
-      size: Math.max(pool.min, nodes.length + machines.length),
-      down: down.filter(({ body }) => body?.labels[poolLabel] === pool.name).length,
-      empty: nodes.filter(isEmpty),
-      cordons: cordons.filter(({ node }) => nodes.includes(node)),
-    })),
+    pools: growths.map(({ pool, nodes, machines, jobs }) => {
+      const empty = nodes.filter(isEmpty)
+      return {
+        pool,
+        nodes: nodes.length,
+        jobs: [...jobs],
+        size: Math.max(pool.min, nodes.length + machines.length),
+        down: down.filter(({ body }) => body?.labels[poolLabel] === pool.name).length,
+        empty,
+        setAside: setAsideByPeople(empty, view),
+        cordons: cordons.filter(({ node }) => nodes.includes(node)),
+      }
+    }),
   }
 }
 

@@ -31,10 +31,9 @@ export class UnusedCordons {
     return unused.filter((cordon) => now >= this.#seenAt.get(cordon.id)! + this.#waitMs(cordon))
   }
 
-  /** A removed machine gets the boot time to shut down. An owner that may still run first gets the time for its hook. */
-  #waitMs({ node, owner, isOrphaned }: PoolCordon): Millis {
+  /** A machine that this agent may have removed gets the boot time to shut down. */
+  #waitMs({ node, owner, removalMs }: PoolCordon): Millis {
     if (this.#released.has(node.id)) return 0
-    if (isOrphaned || owner === this.#self) return this.#bootMs
-    return beginHookWithinMs + hookMs + this.#bootMs
+    return owner === this.#self ? this.#bootMs : removalMs
   }
 }

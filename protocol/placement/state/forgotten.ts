@@ -5,7 +5,6 @@
 import type { MemberId, Stamp } from '../../base/id.ts'
 import { isPresent } from '../../base/member-state.ts'
 import { remembered } from '../../base/remembered.ts'
-import type { ClusterView } from '../../contract/view.ts'
 import { kinds } from '../../records/kinds.ts'
 import { wholeCluster } from '../../records/trust.ts'
 import { votersOf } from '../../records/voters.ts'
@@ -45,13 +44,6 @@ export function isGoneForGood(
 }
 
 type Facts = Pick<PlacementContext, 'read' | 'stateOf'>
-
-export function factsOf(view: ClusterView): Facts {
-  return {
-    read: (key) => (view.record(key)?.body ? view.record(key) : undefined),
-    stateOf: (id) => view.memberState(id),
-  }
-}
 
 /** Whether the member was shut down cleanly. Its record tells that if the member table does not have it. */
 export function hasLeft(context: Facts, member: MemberId): boolean {

@@ -9,9 +9,18 @@ import { withWorld } from '../world.ts'
 const test = suite('retired machines')
 const leave = { type: 'leave-requested', keepTasks: false } as const
 
-function runScaler(world, member, runHook, { min = 0, evacuate = async () => {} } = {}) {
+function runScaler(
+  world,
+  member,
+  runHook,
+  { min = 0, bootTime = '5m', evacuate = async () => {} } = {},
+) {
   const pools = [{ name: 'a', cpu: 4000, memory: 8192, min, max: 2 }]
-  const config = poolsFileSchema.read({ hook: ['hook'], removeAfter: '10s', pools }, '', [])
+  const config = poolsFileSchema.read(
+    { hook: ['hook'], removeAfter: '10s', bootTime, pools },
+    '',
+    [],
+  )
   const { backend, logger, timers, gate, controllers } = world.node(member)
   const init = { backend, logger, timers, gate, runHook, evacuate }
   controllers.run(new NodeScaler(config, init).controller)
@@ -112,11 +121,6 @@ const accidents = {
     world.start(owner)
     runScaler(world, owner, async () => {})
   },
-  async 'is forgotten'(world, owner) {
-    world.destroy(owner)
-    await world.advance(60_000)
-    world.spawn(world.node('n3').request({ type: 'forget-node', member: owner, copies: null }))
-  },
   async 'has a full disk for a minute'(world, owner) {
     world.agents.fillDisk(owner, true)
     await world.advance(60_000)
@@ -185,6 +189,74 @@ test(
     assert.equal(asked, [], 'the hook of the owner may have begun late')
     await world.advance(60_000)
     assert.equal(asked, [machine])
+  }),
+)
+
+test(
+  'the cordon of a forgotten agent lasts for as long as its own settings let a removal take',
+  withWorld(3, async (world) => {
+    const [machine] = await addMachines(world, 1)
+    runScaler(world, 'n1', async () => {}, { bootTime: '10m' })
+    await advanceUntil(world, () => isCordoned(world, machine))
+    const constraints = [{ attribute: 'label.pool', operator: '=', value: 'a' }]
+    world.agents.submit('n3', { id: 'web', constraints })
+    world.destroy('n1')
+    runScaler(world, 'n2', async () => {}, { bootTime: '1m' })
+    await world.advance(60_000)
+    ask(world, { type: 'forget-node', member: 'n1' })
+    await world.advance(950_000)
+    assert.ok(isCordoned(world, machine))
+    await world.advance(30_000)
+    assert.is(world.node('n3').view().job('web').running, 1)
+  }),
+)
+
+test(
+  "the end of another agent's cordon does not replace a drain behind a network partition",
+  withWorld(3, async (world) => {
+    const [member] = await addMachines(world, 1)
+    runScaler(world, 'n1', async () => {})
+    await advanceUntil(world, () => isCordoned(world, member))
+    await world.advance(1000)
+    runScaler(world, 'n2', async () => {})
+    world.network.partition(['n2', member], ['n1', 'n3'])
+    ask(world, { type: 'drain-node', member, draining: true })
+    await world.advance(800_000)
+    world.network.healAll()
+    await world.advance(5000)
+    assert.ok(world.node('n3').view().node(member).draining)
+  }),
+)
+
+test(
+  'a pool keeps its min if a person cordons a second machine during a removal',
+  withWorld(3, async (world) => {
+    const [second, first] = await addMachines(world, 2)
+    ask(world, { type: 'cordon-node', member: first, cordoned: true })
+    await world.advance(1000)
+    const removed = new Set()
+    runScaler(world, 'n1', slowCloud(world, removed), { min: 1 })
+    await advanceUntil(world, () => removed.size > 0)
+    ask(world, { type: 'cordon-node', member: second, cordoned: true })
+    runScaler(world, 'n2', slowCloud(world, removed), { min: 1 })
+    await world.advance(120_000)
+    assert.equal([...removed], [first])
+  }),
+)
+
+test(
+  'a pool keeps its min if it loses another machine while files are fetched',
+  withWorld(3, async (world) => {
+    const machines = await addMachines(world, 2)
+    const removed = new Set()
+    const evacuate = () => world.node('n1').sleep(30_000)
+    runScaler(world, 'n1', slowCloud(world, removed), { min: 1, evacuate })
+    await advanceUntil(world, () => machines.some((machine) => isCordoned(world, machine)))
+    await world.advance(10_000)
+    const member = machines.find((machine) => !isCordoned(world, machine))
+    ask(world, { type: 'label-node', member, labels: { pool: null } })
+    await world.advance(60_000)
+    assert.equal([...removed], [])
   }),
 )
 

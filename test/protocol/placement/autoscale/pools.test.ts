@@ -85,8 +85,9 @@ pooling('new machines are taken to be no larger than those that the pool has', (
 })
 
 function planWith(pool, steps) {
-  const cordons = [...steps.values()].map(({ node, owner }) => ({ id: node.id, node, owner }))
-  return { stuck: [], cordons, pools: [{ ...pool, cordons }] }
+  const cordons = [...steps.values()].map(({ node, cordon }) => ({ id: node.id, node, ...cordon }))
+  const setAside = pool.empty.filter(({ cordoned }) => cordoned)
+  return { stuck: [], cordons, pools: [{ ...pool, cordons, setAside }] }
 }
 
 function keeperOf(pool: object, down = 0) {
@@ -157,7 +158,7 @@ pooling('of two agents that cordon different nodes in the same look, one goes on
     for (const step of steps)
       if (step.type === 'cordon') cordons.set(step.node.id, step)
       else if (step.type === 'uncordon') cordons.delete(step.node.id)
-      else removed.push(`${cordons.get(step.node.id).owner} ${step.node.id}`)
+      else removed.push(`${cordons.get(step.node.id).cordon.owner} ${step.node.id}`)
   }
   assert.equal([removed, [...cordons.keys()]], [['a x'], ['x']])
 })
