@@ -218,6 +218,20 @@ for (const [what, fields] of Object.entries({ 'an old volume': { volumes }, 'a b
     }
   })
 
+test('a rebooted node waits for news of its instance, also if its clock is corrected', () => {
+  for (const jumpUs of [0, -30 * 3_600_000_000]) {
+    const { host, simulator } = new Cluster({ lostAfter: '1h' })
+    let startedUs: number | undefined
+    simulator.taskWatchers.push({ onBegun: () => (startedUs ??= simulator.nowUs) })
+    host.powerOff()
+    host.clock.jump(jumpUs)
+    host.start(simulator.up())
+    const bootedUs = simulator.nowUs
+    assert.ok(simulator.runUntil(() => startedUs !== undefined, 60_000_000))
+    assert.ok(startedUs - bootedUs >= 4_900_000, `${startedUs - bootedUs} µs after ${jumpUs}`)
+  }
+})
+
 test('a slow node waits for the records of its peers, and revives nothing', () => {
   const cluster = new Cluster({})
   const { host, simulator } = cluster

@@ -61,8 +61,9 @@ export class AllocationRunner implements Owner {
   readonly #proof: Proof
   readonly #stopDelay = new StopDelay()
   readonly given: GivenValues
-  /** No task is started before this time, and why that is. */
-  #heldUntil: Millis = 0
+  readonly #clock: SteadyClock
+  /** No task is started before this steady time, and why that is. A corrected clock must not end the wait. */
+  #steadyHeldUntil: Millis = Number.NEGATIVE_INFINITY
   #heldBecause: Reason | null = null
 
   /** `writtenAt` is the time of the record that an earlier agent has left. */
@@ -74,6 +75,7 @@ export class AllocationRunner implements Owner {
     writtenAt = now,
   ) {
     this.#spec = spec
+    this.#clock = clock
     this.given = given
     this.#body = body
     this.#tasks = new TaskGroup(this)
@@ -116,8 +118,12 @@ export class AllocationRunner implements Owner {
 
   /** Starts no task before `until`. Another member may have the same slot, and needs time to tell us. */
   hold(until: Millis, because: Reason | null = null): void {
-    this.#heldUntil = until
+    this.#steadyHeldUntil = this.#clock.steadyTime(until)
     this.#heldBecause = because
+  }
+
+  get #heldUntil(): Millis {
+    return this.#steadyHeldUntil - this.#clock.steadyTime(0)
   }
 
   /** From now on its record says that it needs a lease, and from which voters. */

@@ -90,17 +90,21 @@ export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis
   const waves: Loss[][] = []
   let endsAt = Number.NEGATIVE_INFINITY
   const slots = new Set<string>()
-  const noticedAt = new Map<MemberId, Millis>()
+  const failures = new Map<MemberId, { noticedAt: Millis; wave: number }>()
   const waveOf = new Map<AllocationId, number>()
   for (const loss of losses.toSorted((a, b) => a.began - b.began)) {
     // A node that had several instances has failed once.
-    const before = noticedAt.get(loss.member) ?? Number.NEGATIVE_INFINITY
-    if (Math.abs(loss.noticedAt - before) < marginMs) continue
-    noticedAt.set(loss.member, loss.noticedAt)
+    const before = failures.get(loss.member)
+    if (before !== undefined && Math.abs(loss.noticedAt - before.noticedAt) < marginMs) {
+      waveOf.set(loss.allocation, before.wave)
+      continue
+    }
     const began = toNow(millisOf(loss.began))
     const followsWave = loss.follows !== undefined && waveOf.get(loss.follows) === waves.length
+    // An instance that is lost again was started again in between, whatever its node's clock says.
+    const isRepeated = waveOf.get(loss.allocation) === waves.length
     // The next instance of a slot has replaced the one before, even if nobody knows when that was lost.
-    if (began > endsAt || slots.has(loss.slot) || followsWave) {
+    if (began > endsAt || slots.has(loss.slot) || followsWave || isRepeated) {
       slots.clear()
       waves.push([])
       endsAt = Number.POSITIVE_INFINITY
@@ -109,6 +113,7 @@ export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis
     if (loss.evidence === 'confirmed') endsAt = Math.min(endsAt, loss.noticedAt)
     slots.add(loss.slot)
     waveOf.set(loss.allocation, waves.length)
+    failures.set(loss.member, { noticedAt: loss.noticedAt, wave: waves.length })
     waves.at(-1)!.push(loss)
   }
   return waves
