@@ -54,6 +54,7 @@ export class OwnTime {
       placement.quarantines.onTimeKnown(Math.max(0, timekeeper.time.offsetMs))
     }
     placement.tellNewsSince(timekeeper.time.at(now))
+    placement.availability.renewOwn(now)
     replica.onTimeMoved(now, out)
   }
 

@@ -122,6 +122,7 @@ export class AvailabilityTable {
     // The entry came from another table, so it was sent at some time within the last interval.
     this.#ownSetAt ??= now - (hashText(this.#self) % this.#intervalMs())
     const isDue = now - this.#ownSetAt >= this.#intervalMs()
+    if (isDue) this.renewOwn(now)
     const isOvertaken = held !== undefined && this.#ownFloor > held.counter
     if (held !== undefined && !isDue && !isOvertaken && !isMaterial(held, entry)) return false
     const counter = Math.max(entry.counter, (held?.counter ?? 0) + 1, this.#ownFloor + 1)
@@ -130,6 +131,14 @@ export class AvailabilityTable {
     this.#own = counter === entry.counter ? entry : { ...entry, counter }
     this.#entries.set(this.#self, this.#own)
     return true
+  }
+
+  /**
+   * Lets this member's entry be sent again with the present time. It may have been made while the clock was behind, and
+   * then others keep that of an earlier life.
+   */
+  renewOwn(now: Millis): void {
+    this.#ownFloor = Math.max(this.#ownFloor, counterMaxAt(this.#timeAt(now), 0) - 1)
   }
 
   /** Returns the entry that goes with this member's next broadcast, or undefined if others have it already. */
@@ -229,7 +238,11 @@ export class AvailabilityTable {
   }
 
   #counterMax(now: Millis): number {
-    return counterMaxAt(now - (this.#toNow?.(0) ?? 0), this.#config.maxClockDriftMs)
+    return counterMaxAt(this.#timeAt(now), this.#config.maxClockDriftMs)
+  }
+
+  #timeAt(now: Millis): Millis {
+    return now - (this.#toNow?.(0) ?? 0)
   }
 
   #ownDueAt(): Millis {

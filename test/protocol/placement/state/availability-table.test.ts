@@ -77,6 +77,26 @@ availability('counters from a time that was corrected since do not hide newer en
   assert.equal(own.learn('m1', [entry('m1', counter), entry('m2', now * stampsPerMs)], now), ['m1'])
 })
 
+availability('an entry from a clock that was behind replaces that of an earlier life', () => {
+  const unchanged = entry('m0', (now - 10_000) * stampsPerMs)
+  const repairs = {
+    'the time is corrected': (own) => {
+      own.renewOwn(now)
+      return now
+    },
+    'the entry is repeated': () => now + defaultConfig.availabilityIntervalMs,
+  }
+  for (const [name, repair] of Object.entries(repairs)) {
+    const [own, peer] = [table(), table('m1')]
+    peer.hear(entry('m0', (now - 5000) * stampsPerMs, 0, 900), now)
+    own.setOwn(unchanged, now)
+    const at = repair(own)
+    own.setOwn(unchanged, at)
+    peer.hear(own.takeOwn(at), at)
+    assert.is(peer.get('m0').committed.cpu, 0, name)
+  }
+})
+
 availability('only what is newer is learned, and what makes sense', () => {
   const own = table()
   assert.equal(own.learn('m1', [entry('m1', 5), entry('m2', 7)], now), ['m1', 'm2'])
