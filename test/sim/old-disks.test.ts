@@ -218,6 +218,28 @@ for (const [what, fields] of Object.entries({ 'an old volume': { volumes }, 'a b
     }
   })
 
+test('a batch is not repeated if its rolled-back node stalls right after the start', () => {
+  for (const stallsAfter of [0.001, 0.01, 0.05, 0.1, 0.2]) {
+    const cluster = new Cluster({})
+    const { host, other, simulator } = cluster
+    const constraints = [{ attribute: 'node.id', operator: '=', value: host.id }]
+    const spec = { id: 'once', tasks, constraints, ...lastTry }
+    let starts = 0
+    simulator.taskWatchers.push({ onBegun: (_, { job }) => job === 'once' && starts++ })
+    const command = { type: 'submit-job', spec, mode: 'upsert', copies: null, ifMatch: null }
+    other.request(command, () => {})
+    while (other.core.view().allocations({ job: 'once' }).length === 0) cluster.pass(0.01)
+    const rollBack = cluster.strike('roll-back-disk')
+    cluster.pass(90)
+    simulator.network.setLag(host.index, { min: 20_000, max: 20_000 })
+    rollBack()
+    cluster.pass(stallsAfter)
+    simulator.skip(7_200_000_000)
+    cluster.pass(60)
+    assert.is(starts, 1, `after ${stallsAfter} s`)
+  }
+})
+
 test('a rebooted node waits for news of its instance, also if its clock is corrected', () => {
   for (const jumpUs of [0, -30 * 3_600_000_000]) {
     const { host, simulator } = new Cluster({ lostAfter: '1h' })

@@ -1,7 +1,8 @@
 /**
  * An earlier agent may have told the others that an allocation has ended, while the journal says that it runs. That is
  * so if the journal is a backup, or if the disk refused writes. A new record would replace the one that says so, and
- * the work of a batch would be done again. So the others get some time to tell of it.
+ * the work of a batch would be done again. So the others get some time to tell of it, and at least until
+ * this node has compared its records with theirs.
  */
 
 import type { AllocationId, Millis } from '../../base/id.ts'
@@ -16,6 +17,8 @@ import type { OwnAllocationsInit } from './own-allocations.ts'
 import { type RivalSources, rivalsOf } from './rivals.ts'
 
 type Init = Pick<OwnAllocationsInit, 'config'> & RivalSources
+
+const syncCheckMs = 100
 
 export class EarlierEnds {
   readonly #init: Init
@@ -64,11 +67,14 @@ export class EarlierEnds {
     const end = placed?.member === this.#init.context.self ? endBy(placed.body, body) : undefined
     const steadyUntil = this.#awaited.get(body.id)
     if (steadyUntil !== undefined) {
-      const until = now + steadyUntil - this.#init.context.steadyTime(now)
+      const { context } = this.#init
+      const { disk = 'current', followsUncheckedLife } = context.disk?.() ?? {}
+      // Time alone proves nothing, because the agent may have been stalled.
+      const leastMs = disk === 'current' || isAlone(context) ? 0 : syncCheckMs
+      const until = now + Math.max(leastMs, steadyUntil - context.steadyTime(now))
       // Whoever has taken the slot over knows of no end, and waits to hear whether the old record is true.
       if (end === undefined && now < until && rivalsOf(body, this.#init).length === 0) return until
       this.#awaited.delete(body.id)
-      const { disk, followsUncheckedLife } = this.#init.context.disk?.() ?? {}
       // The peers' record has not been replaced, so it shows all tries.
       if (disk === 'current' && !followsUncheckedLife) this.forget(body.id)
       // The allocation has to be judged once more before it starts, when its record says that it does not run.
