@@ -229,7 +229,7 @@ export interface JobView extends JobCounts {
   /** Names the version and the count, so it changes with a scale as well. */
   revision: string
   count: number
-  /** So many slots are to be healthy at any time: `update.minHealthy`. */
+  /** So many slots are to be healthy at any time: `update.minHealthy` of `activeSpec`. */
   minHealthy: number
   spec: JobSpec
   /** What the job runs. It is an earlier version than `spec`, if that has failed and was taken back. */

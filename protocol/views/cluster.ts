@@ -437,7 +437,7 @@ function viewJob(job: Job, sources: Sources): JobView {
     version,
     revision: jobRevision(version, sources.replica.get(kinds.count.key(job.id))),
     count,
-    minHealthy: minHealthyOf(spec, count),
+    minHealthy: minHealthyOf(job.spec, count),
     spec,
     activeSpec: job.spec,
     images,

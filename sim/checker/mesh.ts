@@ -117,7 +117,7 @@ export class MeshChecker implements TaskWatcher {
   /** A rolling update waits for room, and while it could not keep `minHealthy`. */
   #mayStand(job: JobView, slot: number): boolean {
     const slots = Array.from({ length: job.count }, (_, each) => each)
-    if (stopsFirst(job) && job.minHealthy >= job.count) return true
+    if (stopsFirst({ spec: job.activeSpec }) && job.minHealthy >= job.count) return true
     return (stopsFirst(job) ? slots : [slot]).some((each) => this.#mayWait(job.id, each))
   }
 }
