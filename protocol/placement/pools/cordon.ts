@@ -2,7 +2,7 @@
 import type { MemberId, Millis } from '../../base/id.ts'
 import type { ClusterView, NodeView } from '../../contract/view.ts'
 import { kinds } from '../../records/kinds.ts'
-import { dotName, type ReplicaRecord } from '../../replication/store/record.ts'
+import type { ReplicaRecord } from '../../replication/store/record.ts'
 
 export interface PoolCordon {
   /** It differs each time that the node is cordoned. */
@@ -17,7 +17,7 @@ export function poolCordonOf(node: NodeView, view: ClusterView): PoolCordon | un
   const drain = view.record(kinds.drain.key(node.id))
   const removalMs = removalMsOf(drain)
   if (drain === undefined || removalMs === undefined) return undefined
-  return { id: dotName(drain), node, owner: drain.author, removalMs }
+  return { id: `${drain.author}:${drain.counter}`, node, owner: drain.author, removalMs }
 }
 
 /** Returns undefined if a person has cordoned the node, or nobody. */

@@ -55,16 +55,7 @@ export class PoolKeeper {
       ({ node, owner }) => owner !== this.#self || !going.includes(node.id),
     )
     // These come first, because a cordon may be replaced while a slow hook runs.
-    const ends = this.#unused
-      .due(unused, now)
-      .map(
-        ({ node, owner, removalMs }): PoolStep => ({
-          type: 'uncordon',
-          node,
-          cordon: { owner, removalMs },
-        }),
-      )
-    return [...ends, ...steps]
+    return [...this.#unused.due(unused, now).map(endOf), ...steps]
   }
 
   /** The step is tried again once its reason has held for as long again. The next look uncordons its node. */
@@ -72,6 +63,10 @@ export class PoolKeeper {
     if (step.type === 'grow') this.#pools.get(step.pool)!.onGrowFailed(now)
     else for (const kept of this.#pools.values()) kept.onRemovalFailed(step.node.id, now)
   }
+}
+
+function endOf({ node, owner, removalMs }: PoolCordon): PoolStep {
+  return { type: 'uncordon', node, cordon: { owner, removalMs } }
 }
 
 const gapMs = 15_000
