@@ -315,7 +315,7 @@ export class Placement {
     let isNews = false
     for (const member of this.availability.learn(from, entries, now))
       if (this.steward.onAvailabilityChanged(member, now)) isNews = true
-    return isNews
+    return isNews || this.availability.isOvertaken
   }
 
   /** Takes in what the author of a broadcast has free. */

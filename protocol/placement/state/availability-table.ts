@@ -16,6 +16,9 @@
  * has come since that may have missed it. This saves each of 10,000 members ten copies. Without it, a storm of jobs
  * cost 40 kB a second and member for a long time.
  *
+ * A member that restarts with a clock that is behind sends a lower counter than its peers hold. They answer with the
+ * entry that they hold, and the member continues above it.
+ *
  * An answer costs as much as the changes in it. The rejected alternative is a queue for each peer, which costs peers ×
  * members.
  */
@@ -78,6 +81,9 @@ export class AvailabilityTable {
   readonly #toNow: AvailabilityTableInit['toNow']
   #entries: BigMap<Availability>
   readonly #told = new Map<MemberId, Told>()
+  /** Members that have sent a lower counter than the one held here, and have not been told so. */
+  readonly #behind = new Set<MemberId>()
+  #timesBehind = 0
   /** In the order of the numbers. A change does not count if its member has a newer one. */
   #log: Change[] = []
   /** The number of the newest change of each member in the log. */
@@ -123,8 +129,7 @@ export class AvailabilityTable {
     this.#ownSetAt ??= now - (hashText(this.#self) % this.#intervalMs())
     const isDue = now - this.#ownSetAt >= this.#intervalMs()
     if (isDue) this.renewOwn(now)
-    const isOvertaken = held !== undefined && this.#ownFloor > held.counter
-    if (held !== undefined && !isDue && !isOvertaken && !isMaterial(held, entry)) return false
+    if (held !== undefined && !isDue && !this.isOvertaken && !isMaterial(held, entry)) return false
     const counter = Math.max(entry.counter, (held?.counter ?? 0) + 1, this.#ownFloor + 1)
     this.#ownSetAt = now
     this.#ownWaitsSince ??= now
@@ -162,16 +167,21 @@ export class AvailabilityTable {
     return at === Number.POSITIVE_INFINITY ? undefined : at
   }
 
+  /** True if others may hold an entry of this member that hides its present one. `setOwn` then sends a new one. */
+  get isOvertaken(): boolean {
+    return this.#own !== undefined && this.#ownFloor > this.#own.counter
+  }
+
   /** While this stays the same, a peer that has been told everything needs to be told nothing. */
   get version(): number {
-    return this.#lastChange
+    return this.#lastChange + this.#timesBehind
   }
 
   /** Returns what the peer has not been told, the newest first. */
   entriesFor(peer: MemberId, now: Millis): readonly Availability[] {
     if (this.hasTold(peer, now)) return none
     const told = this.#toldTo(peer)
-    const entries: Availability[] = []
+    const entries: Availability[] = this.#behind.delete(peer) ? [this.#entries.get(peer)!] : []
     const newest = this.#lastChange
     const reached = this.#collect(peer, told, entries)
     told.high = newest
@@ -194,7 +204,7 @@ export class AvailabilityTable {
       told.low = told.high
       told.gap = told.high
     }
-    return told.high === this.#lastChange && told.low === told.gap
+    return told.high === this.#lastChange && told.low === told.gap && !this.#behind.has(peer)
   }
 
   /** Takes in the entries that are newer. Returns the members whose entries have changed. */
@@ -207,7 +217,7 @@ export class AvailabilityTable {
       else if (this.#isNewer(entry, counterMax)) {
         this.#put(entry, from, now)
         changed.push(entry.member)
-      }
+      } else if (entry.member === from) this.#noteIfBehind(entry)
     }
     return changed
   }
@@ -216,7 +226,11 @@ export class AvailabilityTable {
   hear(entry: Availability, now: Millis): boolean {
     const isOwn = entry.member === this.#self
     const counterMax = this.#counterMax(now)
-    if (isOwn || !isPlausible(entry, counterMax) || !this.#isNewer(entry, counterMax)) return false
+    if (isOwn || !isPlausible(entry, counterMax)) return false
+    if (!this.#isNewer(entry, counterMax)) {
+      this.#noteIfBehind(entry)
+      return false
+    }
     this.#entries.set(entry.member, entry)
     this.#append(entry.member, entry.member, now, now)
     return true
@@ -235,6 +249,7 @@ export class AvailabilityTable {
     this.#entries.delete(member)
     this.#newest.delete(member)
     this.#told.delete(member)
+    this.#behind.delete(member)
   }
 
   #counterMax(now: Millis): number {
@@ -260,6 +275,12 @@ export class AvailabilityTable {
     const held = this.#entries.get(member)
     if (held !== undefined) return counter > held.counter || held.counter > counterMax
     return this.#entries.size < limits.members
+  }
+
+  #noteIfBehind({ member, counter }: Availability): void {
+    if (counter >= (this.#entries.get(member)?.counter ?? 0) || this.#behind.has(member)) return
+    this.#behind.add(member)
+    this.#timesBehind += 1
   }
 
   #put(entry: Availability, from: MemberId, now: Millis): void {

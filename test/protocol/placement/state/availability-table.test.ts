@@ -97,6 +97,42 @@ availability('an entry from a clock that was behind replaces that of an earlier 
   }
 })
 
+availability('a peer tells a member the higher counter of its earlier life', () => {
+  const deliveries = {
+    broadcast: (peer, sent) => peer.hear(sent, now),
+    exchange: (peer, sent) => peer.learn('m0', [sent], now),
+  }
+  for (const [name, deliver] of Object.entries(deliveries)) {
+    const [own, peer] = [table(), table('m1')]
+    deliver(peer, entry('m0', (now + 5000) * stampsPerMs, 0, 900))
+    assert.equal(peer.entriesFor('m0', now), [], name)
+    const { version } = peer
+    const idle = entry('m0', now * stampsPerMs)
+    own.setOwn(idle, now)
+    deliver(peer, own.takeOwn(now))
+    assert.not(peer.hasTold('m0', now), name)
+    assert.is.not(peer.version, version, name)
+    own.learn('m1', peer.entriesFor('m0', now), now)
+    assert.ok(own.setOwn(idle, now), name)
+    deliver(peer, own.takeOwn(now))
+    assert.is(peer.get('m0').committed.cpu, 0, name)
+    assert.equal(peer.entriesFor('m0', now), [], name)
+  }
+})
+
+availability('an entry that arrives late causes no new report', () => {
+  const [own, peer] = [table(), table('m1')]
+  const [first, second] = [100, 200].map((committed) => {
+    own.setOwn(entry('m0', now * stampsPerMs, 0, committed), now)
+    return own.takeOwn(now)
+  })
+  peer.hear(second, now)
+  peer.hear(first, now)
+  own.learn('m1', peer.entriesFor('m0', now), now)
+  assert.not(own.setOwn(second, now))
+  assert.ok(peer.hasTold('m0', now))
+})
+
 availability('only what is newer is learned, and what makes sense', () => {
   const own = table()
   assert.equal(own.learn('m1', [entry('m1', 5), entry('m2', 7)], now), ['m1', 'm2'])
