@@ -295,6 +295,8 @@ export class MemberCore implements Core {
 
   #deliver(from: MemberId, message: Message, now: Millis, out: Effect[]): void {
     const { membership, replica, placement, timekeeper } = this.parts
+    // A restarted member sends this once to each of its first peers.
+    if (message.type === 'disk-ask') placement.availability.noteRestart(from, now)
     if (isReplicationMessage(message)) return replica.onMessage(from, message, now, out)
     switch (message.type) {
       case 'place-request':

@@ -38,21 +38,4 @@ for (const [members, wrong] of [
     }
   })
 
-for (const members of [3, 100])
-  test(`${members} nodes take the capacity report of a node that reboots with a slow clock`, () => {
-    for (const seed of [1, 2, 3]) {
-      const cluster = new Simulator({ seed, members, fullCoresOnly: true })
-      startWarm(cluster)
-      const [machine, ...others] = cluster.machines
-      const reportAt = ({ core }) => core.parts.placement.availability.get(machine.id)
-      for (const behind of [0, 20]) {
-        machine.powerOff()
-        machine.jumpClock(-behind * second)
-        machine.start(others)
-        cluster.run(8 * second)
-      }
-      for (const other of others) assert.equal(reportAt(other), reportAt(machine), `seed ${seed}`)
-    }
-  })
-
 test.run()

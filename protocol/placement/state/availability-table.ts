@@ -83,7 +83,8 @@ export class AvailabilityTable {
   readonly #told = new Map<MemberId, Told>()
   /** Members that have sent a lower counter than the one held here, and have not been told so. */
   readonly #behind = new Set<MemberId>()
-  #timesBehind = 0
+  /** How often a peer turned out to need entries although nothing had changed. */
+  #repairs = 0
   /** In the order of the numbers. A change does not count if its member has a newer one. */
   #log: Change[] = []
   /** The number of the newest change of each member in the log. */
@@ -174,7 +175,7 @@ export class AvailabilityTable {
 
   /** While this stays the same, a peer that has been told everything needs to be told nothing. */
   get version(): number {
-    return this.#lastChange + this.#timesBehind
+    return this.#lastChange + this.#repairs
   }
 
   /** Returns what the peer has not been told, the newest first. */
@@ -245,6 +246,14 @@ export class AvailabilityTable {
     this.#hearingSince = now + hearingAfterMs
   }
 
+  /** The table is not stored, so a peer that has restarted is told all entries again. */
+  noteRestart(peer: MemberId, now: Millis): void {
+    this.#told.delete(peer)
+    this.#lastChangeAt = now
+    this.#repairs += 1
+    this.noteArrival(now)
+  }
+
   forget(member: MemberId): void {
     this.#entries.delete(member)
     this.#newest.delete(member)
@@ -280,7 +289,7 @@ export class AvailabilityTable {
   #noteIfBehind({ member, counter }: Availability): void {
     if (counter >= (this.#entries.get(member)?.counter ?? 0) || this.#behind.has(member)) return
     this.#behind.add(member)
-    this.#timesBehind += 1
+    this.#repairs += 1
   }
 
   #put(entry: Availability, from: MemberId, now: Millis): void {
