@@ -26,6 +26,8 @@ export interface Loss {
   readonly noticedAt: Millis
   /** The earliest sign of it: the node's death, or the replacement of the slot. A reboot can come long after a loss. */
   readonly lostBy: Millis
+  /** When the delay before a retry begins. A member that starts later takes it from the record of the death. */
+  readonly delayFrom: Millis
   /** `suspected`: the node may be fine. `down`: it does not answer. `confirmed`: it has lost its tasks. */
   readonly evidence: 'suspected' | 'down' | 'confirmed'
 }

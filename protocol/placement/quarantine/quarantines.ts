@@ -310,6 +310,7 @@ export class Quarantines {
         began,
         noticedAt,
         lostBy,
+        delayFrom: evidence === 'confirmed' ? noticedAt : Math.min(noticedAt, diedAt),
         evidence,
       }
     }

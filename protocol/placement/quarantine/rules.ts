@@ -112,6 +112,7 @@ export function judge(evidence: Evidence): Standing {
   const noticedAt = Math.max(...losses.map((loss) => loss.noticedAt))
   const isCertain = losses.filter((loss) => loss.evidence !== 'suspected').length >= lossesMax
   const delayMs = Math.min(firstRetryMs * retryFactor ** (waves.length - 1), retryMaxMs)
+  const delayFrom = Math.max(...losses.map((loss) => loss.delayFrom))
   const revertAt = canRevert && isCertain ? revertTime(waves, noticedAt, evidence) : undefined
   // The steward has not reverted, so it has seen bystanders. A node that has restarted since does not know them.
   if (waves.length === 1 && evidence.now >= (revertAt ?? Infinity) + firstRetryMs) return probation
@@ -121,8 +122,8 @@ export function judge(evidence: Evidence): Standing {
     members,
     cause: describe(members.map(evidence.nameOf), losses.length),
     isCertain,
-    retryAt: canRevert ? undefined : noticedAt + (mayRetryAtOnce(waves) ? 0 : delayMs),
-    retryAnywhereAt: noticedAt + delayMs,
+    retryAt: canRevert ? undefined : delayFrom + (mayRetryAtOnce(waves) ? 0 : delayMs),
+    retryAnywhereAt: delayFrom + delayMs,
     revertAt,
   }
 }
