@@ -279,6 +279,25 @@ quarantine('an innocent job whose nodes are all gone for good runs again after t
   assert.is(cluster.job.quarantine, undefined)
 })
 
+quarantine('a restart of the other nodes does not begin the delay again', () => {
+  const cluster = new Cluster(5)
+  cluster.submit({ count: 2, tasks: good })
+  cluster.advance(2 * second)
+  const { hosts } = cluster
+  const others = cluster.agents.members().filter((member) => !hosts.includes(member))
+  for (const member of hosts) cluster.agents.powerOff(member)
+  cluster.advance(90 * second)
+  const { retryAt } = cluster.job.quarantine
+  for (const member of others) {
+    cluster.agents.powerOff(member)
+    cluster.agents.start(member)
+    cluster.advance(5 * second)
+  }
+  assert.is(cluster.job.healthy, 0)
+  cluster.advance(retryAt - cluster.view.time() + 10 * second)
+  assert.is(cluster.job.healthy, 1, 'one instance is retried')
+})
+
 for (const lost of [0, 1])
   quarantine(
     `slot ${lost} waits for its volume, and does not keep the retry from the other`,
