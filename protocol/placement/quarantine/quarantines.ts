@@ -302,6 +302,8 @@ export class Quarantines {
       const from = this.#init.context.toNow(millisOf(began))
       const diedAt = this.#deathTimes.between(jobOfRun(body.job), member, from, noticedAt)
       const lostBy = Math.min(noticedAt, replacedAt, diedAt)
+      // The steward may have noticed this death a little later, and an earlier one may have been a false alarm.
+      const lastDeathAt = this.#deathTimes.between(jobOfRun(body.job), member, from, Infinity)
       return {
         member,
         slot,
@@ -310,7 +312,7 @@ export class Quarantines {
         began,
         noticedAt,
         lostBy,
-        delayFrom: evidence === 'confirmed' ? noticedAt : Math.min(noticedAt, diedAt),
+        delayFrom: evidence === 'confirmed' ? noticedAt : Math.min(noticedAt, lastDeathAt),
         evidence,
       }
     }
