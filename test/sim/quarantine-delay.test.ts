@@ -1,0 +1,45 @@
+/** Nodes notice a death at slightly different times, and still have to agree on when a version is retried. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { Barrier } from '../../sim/network/network.ts'
+import { Simulator } from '../../sim/simulator/simulator.ts'
+import { startWarm } from '../../sim/simulator/warm-start.ts'
+
+const test = suite('sim/quarantine-delay')
+const second = 1_000_000
+
+const spec = {
+  id: 'app',
+  count: 2,
+  tasks: [{ name: 'main', process: { command: ['sleep', 'infinity'] } }],
+  update: { minHealthyTime: '10m' },
+}
+
+test('the delay does not count from an earlier network partition', () => {
+  for (const seed of [1, 2, 3]) {
+    const cluster = new Simulator({ seed, members: 7 })
+    startWarm(cluster)
+    for (const { runtime } of cluster.machines) runtime.failedPpm = 0
+    cluster.run(2 * second)
+    const command = { type: 'submit-job', spec, mode: 'upsert', copies: null, ifMatch: null }
+    cluster.machines[0].request(command, ({ ok }) => assert.ok(ok))
+    cluster.run(3 * second)
+    const hosts = cluster.machines.filter(({ runtime }) => runtime.running().length > 0)
+    const others = cluster.machines.filter((machine) => !hosts.includes(machine))
+    const [few, many] = [hosts, others].map((side) => new Set(side.map(({ index }) => index)))
+    const barriers = [new Barrier(few, many), new Barrier(many, few)]
+    for (const barrier of barriers) cluster.network.raise(barrier)
+    cluster.run(30 * second)
+    for (const barrier of barriers) cluster.network.lower(barrier)
+    cluster.run(150 * second)
+    const lostAt = others[0].core.view().time()
+    for (const host of hosts) host.powerOff()
+    cluster.run(20 * second)
+    for (const { core, name } of others) {
+      const delayMs = core.view().job('app').quarantine.retryAt - lostAt
+      assert.ok(delayMs >= 120_000, `seed ${seed}: ${name} retries after ${delayMs} ms`)
+    }
+  }
+})
+
+test.run()
