@@ -19,7 +19,8 @@ const marginUs = 2_000_000
 export class ReturnChecker implements TaskWatcher {
   readonly #violations: string[]
   readonly #starts = new Map<AllocationId, Start>()
-  readonly #askedUs = new Map<AllocationId, number>()
+  /** The first request of an agent's life. A start that fails is requested again. */
+  readonly #asked = new Map<AllocationId, { life: number; atUs: number }>()
   /** A stop can be repeated, for example after a slow pull. Only the first one is a decision. */
   readonly #givenWay = new Set<AllocationId>()
 
@@ -27,13 +28,14 @@ export class ReturnChecker implements TaskWatcher {
     this.#violations = violations
   }
 
-  onStartAsked({ nowUs }: Machine, { allocation }: BegunTask): void {
-    this.#askedUs.set(allocation, nowUs)
+  onStartAsked({ life, nowUs }: Machine, { allocation }: BegunTask): void {
+    if (this.#asked.get(allocation)?.life !== life)
+      this.#asked.set(allocation, { life, atUs: nowUs })
   }
 
   onBegun({ life, nowUs }: Machine, { allocation }: BegunTask): void {
     const last = this.#starts.get(allocation)
-    const askedUs = this.#askedUs.get(allocation) ?? nowUs
+    const askedUs = this.#asked.get(allocation)?.atUs ?? nowUs
     if (last?.life !== life)
       this.#starts.set(allocation, { life, askedUs, atUs: nowUs, isRevival: last !== undefined })
   }
