@@ -127,7 +127,8 @@ function waitingToRetry(job: Job, { slot, failure, isHealthy }: SlotView): strin
   const how = failure === undefined ? '' : `: ${failure}`
   const isGivenUp = stopsFirst(job) && isHealthy && !job.spec.update.keepsTrying
   const next = isGivenUp ? '; submit the job again to retry' : ''
-  return `the rollout is blocked: instance ${slot} failed with ${nameOfNewest(job)}${how}${next}`
+  const name = job.deployment?.reverted === undefined ? nameOfNewest(job) : `version ${job.version}`
+  return `the rollout is blocked: instance ${slot} failed with ${name}${how}${next}`
 }
 
 function choose(

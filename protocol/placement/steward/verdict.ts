@@ -484,6 +484,10 @@ export function failureOf(job: Job, placed: readonly Placed[]): Failure | undefi
   )
   if (latest?.body.state !== 'failed' || latest.body.preemptedFor) return undefined
   if (job.spec.type === 'service' && latest.body.createdStamp < job.stamp) return undefined
+  // A rollback starts anew, too. Otherwise a failure from before the update would keep the failed version running.
+  const isUpdate = ({ body }: Placed): boolean =>
+    !isCurrent(job, body) && body.createdStamp > latest.body.createdStamp
+  if (job.deployment?.reverted !== undefined && placed.some(isUpdate)) return undefined
   const endedMs = millisOf(latest.stamp)
   const failures = failuresAfter(latest.body, endedMs, job.spec.restart)
   const retryAt = endedMs + backoffMs(job.spec.restart, failures)
