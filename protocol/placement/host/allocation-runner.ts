@@ -264,6 +264,13 @@ export class AllocationRunner implements Owner {
     return this.#isReviving
   }
 
+  /** A task was stopped for a new image, so it is down although it has not died. */
+  get isChangingImage(): boolean {
+    return this.#tasks.statuses.some(
+      ({ state, cause }) => state === 'backing-off' && cause?.code === 'image-changed',
+    )
+  }
+
   get #hasMainTask(): boolean {
     return this.#tasks.statuses.some(
       ({ role = 'main', state }) =>

@@ -339,7 +339,7 @@ export class OwnAllocations {
       else this.records.write(earlier, out)
       return this.#remove(runner, now, out)
     }
-    if (this.records.isOld(id)) runner.noteReturn()
+    if (this.records.isOld(id) && !runner.isChangingImage) runner.noteReturn()
     if (!runner.isStopping) this.#judge(runner, now)
     if (this.#earlierEnds.mayHaveUsedLastTry(runner)) runner.loseTry(now)
     const isWaiting = this.#beginRequests.isWaiting(id)
