@@ -124,8 +124,8 @@ export class RequestProblem extends Error {
   }
 }
 
-export function fromCore({ code, detail, issues, copies }: Problem): RequestProblem {
-  return new RequestProblem(code, detail, { issues, copies })
+export function fromCore({ code, detail, cause, issues, copies }: Problem): RequestProblem {
+  return new RequestProblem(code, detail, { cause, issues, copies })
 }
 
 export function headersOf(problem: RequestProblem): { [name: string]: string } {

@@ -175,7 +175,7 @@ export class Requests {
         if (written && answerBy && now >= answerBy.time) answerBy.onLate({ written, acknowledge })
         else acknowledge(out)
       } else if (outcome === 'too-few-copies') refuse(request, tooFewCopies(asked, copies), out)
-      else refuse(request, refusals[outcome], out)
+      else refuse(request, failedOnDisk, out)
     }
   }
 
@@ -295,6 +295,15 @@ const refusals = {
     'this node has written its share of the records that a cluster can hold; nothing was changed. ' +
       'Ask another node, or delete large jobs or variables, whose space is freed an hour later',
   ),
+}
+
+/** A failed write may still be on the disk. The agent deletes it once the disk works, unless it restarts first. */
+const failedOnDisk: Problem = {
+  code: 'storage-failed',
+  cause: { code: 'may-be-stored' },
+  detail:
+    'the disk of this node failed during the write (is it full or read-only?); ' +
+    'the write may still take effect if the agent restarts',
 }
 
 /** The write stays, so that whoever can be reached later gets it too. */

@@ -6,6 +6,7 @@ import type { Grant } from '../records/access-token.ts'
 import type { DocumentBody } from '../records/document.ts'
 import type { ResolvedImages } from '../records/job/images.ts'
 import type { TunnelKind } from '../records/mesh.ts'
+import type { ProblemCause } from '../records/problem-cause.ts'
 import type { Move, RebalanceOptions, RebalancePolicy } from '../records/rebalance.ts'
 import type { RestoreBody } from '../records/restore.ts'
 import type { Sealed } from '../records/secret.ts'
@@ -299,6 +300,7 @@ export type Reply =
 export interface Problem {
   readonly code: ProblemCode
   readonly detail: string
+  readonly cause?: ProblemCause
   readonly issues?: readonly Issue[]
   /** How many nodes hold the write, where those are too few. */
   readonly copies?: number
@@ -310,7 +312,7 @@ export type ProblemCode =
   | 'exists' // 409
   | 'version-mismatch' // 409
   | 'too-few-copies' // 503: the write may still spread
-  | 'storage-failed' // 507: refused, nothing changed
+  | 'storage-failed' // 507: refused, nothing changed, unless the cause is `may-be-stored`
   | 'overloaded' // 503: refused, nothing changed
   | 'no-quorum' // 503: refused, nothing changed
   | 'outcome-unknown' // 503: the write may still take effect

@@ -18,6 +18,10 @@ export const problemCauses = {
     meaning: 'There are no logs, because the job or the instance has not run yet.',
     facts: ['job', 'slot'],
   },
+  'may-be-stored': {
+    meaning: 'The disk failed during this write. It may take effect if the agent restarts.',
+    facts: [],
+  },
   'token-exposed': {
     meaning: 'The token was sent over the network without TLS. Revoke it.',
     facts: [],

@@ -4,8 +4,8 @@
  * writes. Whoever waits for a copy is told when it is on the disk, and never before.
  *
  * When the disk fails, the records of others and those about this member stay in memory and are written again in
- * bounded batches, one a second until the first succeeds. A proposal of a client that failed leaves no trace: if its
- * bytes reached the disk after all, a later write deletes them.
+ * bounded batches, one a second until the first succeeds. If the bytes of a client's failed proposal reached the disk
+ * after all, the next successful write deletes them. A restart before that write loads them.
  */
 
 import type { EffectId, MemberId, Millis } from '../base/id.ts'

@@ -1,5 +1,5 @@
 /** Plays the door for Mesos in every agent. Each runs `protocol/frameworks/`, as the real door does. */
-import type { Command } from '../../protocol/contract/request.ts'
+import type { Command, Problem } from '../../protocol/contract/request.ts'
 import { Frameworks } from '../../protocol/frameworks/frameworks.ts'
 import type { Holder, StreamEvent } from '../../protocol/frameworks/holder.ts'
 import { isUsed } from '../../protocol/frameworks/records.ts'
@@ -28,11 +28,12 @@ export class Door {
   }
 
   /** `onAnswer` is told whether the write stays. It is never called if the agent dies first. */
-  write(command: Command, onAnswer: (isMade: boolean) => void): void {
+  write(command: Command, onAnswer: (problem: Problem | undefined) => void): void {
     this.machine.request(command, (reply) => {
       const isMade = reply.ok || reply.problem.code === 'too-few-copies'
+      const problem = isMade ? undefined : reply.problem
       // The answer comes in the middle of a step.
-      this.machine.after(1, () => this.isThere && onAnswer(isMade), 'request')
+      this.machine.after(1, () => this.isThere && onAnswer(problem), 'request')
     })
   }
 

@@ -80,7 +80,8 @@ export function* wrongsOf(launched: Launched, truth: Truth): Generator<string> {
   if (lives.length > 1) yield `it was started ${lives.length} times`
   if (has('TASK_RUNNING') && !life) yield 'TASK_RUNNING is invented'
   if (end === undefined) {
-    if (!wasTroubled || !isUnheardOf(launched)) yield 'it never got an end'
+    const mayBeUnknown = wasTroubled || (!launched.isAccepted && !life)
+    if (!mayBeUnknown || !isUnheardOf(launched)) yield 'it never got an end'
     return
   }
   if (life && life.endedUs === undefined) yield `it runs on after ${end.state}`

@@ -6,7 +6,7 @@ import { fingerprint } from '../../protocol/base/hash.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import { commandOf } from '../../protocol/frameworks/changes.ts'
 import type { StreamEvent } from '../../protocol/frameworks/holder.ts'
-import { launching, pinnedJob } from '../../protocol/frameworks/launch.ts'
+import { launching, pinnedJob, refusedState } from '../../protocol/frameworks/launch.ts'
 import { frameworkTimes } from '../../protocol/frameworks/limits.ts'
 import type { Offer } from '../../protocol/frameworks/offers.ts'
 import type { Task } from '../../protocol/frameworks/records.ts'
@@ -97,7 +97,8 @@ export class Scheduler {
       failoverMs,
       stream: `${id}-${attempt}`,
     })
-    door.write(command, (isMade) => {
+    door.write(command, (problem) => {
+      const isMade = problem === undefined
       door.frameworks.hold(holder, isMade)
       const stream = new Stream(simulator, door, holder, this.#home, this.#random)
       if (!isMade || attempt !== this.#attempts) return stream.close()
@@ -162,12 +163,12 @@ export class Scheduler {
     const process = { command: ['sleep', String(launched.runsUs / 1_000_000)] }
     const spec = pinnedJob(holder.framework, { id, member }, [{ name, process, resources }])
     holder.stage(task)
-    door.write(commandOf([launching(spec, [task])]), (isMade) => {
-      launched.isAccepted = isMade
-      if (isMade) return
+    door.write(commandOf([launching(spec, [task])]), (problem) => {
+      launched.isAccepted = problem === undefined
+      if (problem === undefined) return
       holder.unstage(task)
       const status = {
-        state: 'TASK_DROPPED',
+        state: refusedState(problem),
         source: 'SOURCE_MASTER',
         at: task.launchedAt,
       } as const

@@ -179,6 +179,16 @@ requests('what waits behind a write that the disk refuses is judged anew', () =>
   assert.equal(answers(agents), ['web created, 2 copies'])
 })
 
+requests('only the write during which the disk fails may be stored', () => {
+  const agents = cluster('a', 'b')
+  agents.fillDisk('a', true)
+  agents.ask('a', create(1))
+  agents.ask('a', create(2))
+  agents.advance(3000)
+  const causes = agents.replies.map(({ reply }) => reply.ok || reply.problem.cause?.code)
+  assert.equal(causes.sort(), ['may-be-stored', undefined])
+})
+
 requests('the answer comes in the step in which the second copy is known', () => {
   const agents = cluster('a', 'b')
   const start = agents.now

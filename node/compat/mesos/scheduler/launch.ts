@@ -2,9 +2,9 @@
 import { limits } from '../../../../protocol/base/limits.ts'
 import { type Change, commandOf } from '../../../../protocol/frameworks/changes.ts'
 import { type Executor, executorName } from '../../../../protocol/frameworks/executors.ts'
-import { launching } from '../../../../protocol/frameworks/launch.ts'
+import { launching, refusedState } from '../../../../protocol/frameworks/launch.ts'
 import { put, type Task, taskName } from '../../../../protocol/frameworks/records.ts'
-import { uuidOf } from '../../../../protocol/frameworks/status.ts'
+import { isTerminal, uuidOf } from '../../../../protocol/frameworks/status.ts'
 import { byMaster } from '../../../../protocol/frameworks/updates.ts'
 import { callerOf, forbidden } from '../../../api/auth/caller.ts'
 import { RequestProblem } from '../../../http/problem.ts'
@@ -24,8 +24,9 @@ export async function launch(call: Call, launched: Launch): Promise<void> {
   if (end === undefined) return
   if (launched.executor?.share) call.holder.executors.unstage(launched.executor.record)
   for (const task of launched.tasks) call.holder.unstage(task)
-  if (call.holder.closedAt !== undefined) await endingLater(call, launched.tasks, end)
-  else for (const task of launched.tasks) tellEnd(call, task, end)
+  if (call.holder.closedAt === undefined)
+    for (const task of launched.tasks) tellEnd(call, task, end)
+  else if (isTerminal(end.state)) await endingLater(call, launched.tasks, end)
 }
 
 /** The first launch on an executor writes that, too. Those that come meanwhile wait for it. */
@@ -61,7 +62,7 @@ async function attempt(call: Call, launched: Launch): Promise<End | undefined> {
     return { state: 'TASK_DROPPED', message: 'The stream has ended while its files were read' }
   const problem = await write(agent, commandOf(changesOf(call, launched, digests)))
   if (problem?.code === 'invalid') throw new Invalid(issuesText(problem.issues) ?? problem.detail)
-  return problem && { state: 'TASK_DROPPED', message: problem.detail }
+  return problem && { state: refusedState(problem), message: problem.detail }
 }
 
 /** Resolves with undefined as soon as the work is no longer needed. A download may take minutes. */
