@@ -9,7 +9,7 @@ import type { DocumentChange } from '../../../protocol/contract/request.ts'
 import { kinds } from '../../../protocol/records/kinds.ts'
 import type { Backend } from '../../api/backend.ts'
 import { readJson, unlimitedText } from '../../base/json/shapes.ts'
-import { RequestProblem } from '../../http/problem.ts'
+import { fromCore } from '../../http/problem.ts'
 import { sealedAs } from '../../tasks/secrets/sealer.ts'
 
 export type LogSource = Pick<Backend, 'view' | 'request' | 'sealer'>
@@ -116,7 +116,7 @@ export class DeletionLog {
       const documents = all.slice(i, i + documentsPerCommand)
       const command = { type: 'write-together', documents, steps: [], copies: null } as const
       const reply = await this.#backend.request(command)
-      if (!reply.ok) throw new RequestProblem(reply.problem.code, reply.problem.detail)
+      if (!reply.ok) throw fromCore(reply.problem)
     }
   }
 }

@@ -102,6 +102,16 @@ for (const { code, status, retryAfter = null, copies, cause } of refusedByCore)
     assert.equal(own.failures, [])
   })
 
+refusals('the write during which the disk fails has the cause may-be-stored', async () => {
+  const own = await startApi(['n1', 'n2'])
+  own.cluster.agents.fillDisk(n1, true)
+  const first = await own.ask('POST', '/v1/jobs', webJob())
+  const second = await own.ask('POST', '/v1/jobs', webJob())
+  await own.close()
+  assert.equal([first.status, first.json.cause], [507, { code: 'may-be-stored' }])
+  assert.equal([second.status, second.json.cause], [507, undefined])
+})
+
 refusals('logs that are not kept are a 404, an unknown task a 400', async () => {
   const [first] = (await api.ask('GET', '/v1/jobs/web/allocations')).json.items
   const logs = await api.ask('GET', `/v1/allocations/${first.id}/logs`)

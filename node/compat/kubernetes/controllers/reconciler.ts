@@ -9,7 +9,7 @@ import { backoffMs } from '../../../base/backoff.ts'
 import { Controller, type Requeue, type Result } from '../../../base/controller/controller.ts'
 import type { Timers } from '../../../base/controller/timers.ts'
 import { isNotReady } from '../../../cluster/checked-view.ts'
-import { RequestProblem } from '../../../http/problem.ts'
+import { fromCore } from '../../../http/problem.ts'
 import { controllersKey } from '../store/acting.ts'
 import type { State } from '../store/state.ts'
 import type { Store } from '../store/store.ts'
@@ -99,7 +99,7 @@ export function retryIfNotReady(error: unknown): Requeue {
 export async function commitOrThrow(store: Store, plan: Plan): Promise<boolean> {
   const problem = await store.commit(plan)
   if (problem === undefined || problem.code === 'version-mismatch') return problem === undefined
-  throw new RequestProblem(problem.code, problem.detail)
+  throw fromCore(problem)
 }
 
 function printOf({ documents, steps }: Plan): string {

@@ -64,8 +64,8 @@ export async function withIntent(
   const refused = await update(backend, lists, (intents) => [...intents, own].slice(-intentsMax))
   if (refused !== undefined) return refused
   const problem = await write()
-  if (problem !== undefined && problem.code !== 'outcome-unknown')
-    await withdraw(backend, plan, own)
+  const isUnknown = problem?.code === 'outcome-unknown' || problem?.cause?.code === 'may-be-stored'
+  if (problem !== undefined && !isUnknown) await withdraw(backend, plan, own)
   return problem
 }
 

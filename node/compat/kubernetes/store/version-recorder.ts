@@ -2,7 +2,7 @@
 
 import { stampAt } from '../../../../protocol/base/id.ts'
 import { within } from '../../../base/within.ts'
-import { RequestProblem } from '../../../http/problem.ts'
+import { fromCore } from '../../../http/problem.ts'
 import { shownVersionsOf } from './shown-versions.ts'
 import type { State } from './state.ts'
 import { type Floor, floorDocumentOf, raiseFloors } from './version-floors.ts'
@@ -65,7 +65,7 @@ export class VersionRecorder {
           isRewording: false,
           copies: 1,
         })
-        if (!reply.ok) throw new RequestProblem(reply.problem.code, reply.problem.detail)
+        if (!reply.ok) throw fromCore(reply.problem)
       }
       for (const floor of batch.flatMap(([, floors]) => floors))
         if (unshared.get(floor.key) === floor) unshared.delete(floor.key)

@@ -27,7 +27,7 @@ export function tellEnd(call: Call, task: Update['task'], end: End) {
   call.stream.send(shownEvent(view, call.holder.framework, { type: 'update', task, status }))
 }
 
-/** Resolves with why nothing was written. A write with too few copies stays, and counts as made. */
+/** Resolves with why the write was refused. A write with too few copies stays, and counts as made. */
 export async function write(agent: Agent, command: Command): Promise<Problem | undefined> {
   const reply = await agent.backend.request(command)
   return reply.ok || reply.problem.code === 'too-few-copies' ? undefined : reply.problem

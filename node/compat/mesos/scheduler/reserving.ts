@@ -33,7 +33,7 @@ import { splitOf } from '../translate/lots.ts'
 import { shownRoom } from '../translate/reserved.ts'
 import { Invalid, roomText } from '../translate/resources.ts'
 import { demand, within } from '../translate/validation.ts'
-import type { DiskInfo, OfferOperation, Resource } from '../wire/messages.ts'
+import type { DiskInfo, OfferOperation, OperationStatus, Resource } from '../wire/messages.ts'
 import { type Call, write } from './call.ts'
 import { operationOf, tellRefusal } from './operations.ts'
 
@@ -112,10 +112,12 @@ export class Reserving {
     if (problem === undefined) return
     const [issue] = problem.issues ?? []
     const why = issue ? `${problem.detail}: ${issue.path} ${issue.message}` : problem.detail
-    for (const { given } of this.#applied) this.#refuse(given, 'OPERATION_DROPPED', why)
+    const state =
+      problem.cause?.code === 'may-be-stored' ? 'OPERATION_UNKNOWN' : 'OPERATION_DROPPED'
+    for (const { given } of this.#applied) this.#refuse(given, state, why)
   }
 
-  #refuse(given: OfferOperation, state: 'OPERATION_ERROR' | 'OPERATION_DROPPED', message: string) {
+  #refuse(given: OfferOperation, state: OperationStatus['state'], message: string): void {
     tellRefusal(this.#call, given, { state, message, agent_id: { value: this.#offer.member } })
     warn(this.#call, [{ path: given.type ?? 'operations', text: message }])
   }
