@@ -39,6 +39,13 @@ test('a namespace that returns after the note of its owner has expired gets its 
   assert.ok(trace.some((line) => line.includes('writes k8s:secrets:o45:o87')))
 })
 
+test('a dependent that waits for a restore is collected before the tombstone expires', async () => {
+  const { findings, trace } = await runSeed(838_633, { membersMin: 3, membersMax: 7 })
+  assert.equal([...findings], [])
+  const deletions = trace.filter((line) => line.includes('-k8s:widgets.example.com:default:o140'))
+  assert.is(deletions.length, 2)
+})
+
 test('a machine gets no volume while the agent that removes it is frozen', async () => {
   const { findings, counts } = await runSeed(806_419, { membersMin: 3, membersMax: 7 })
   assert.equal([...findings], [])

@@ -86,7 +86,7 @@ export function verdictOn(state: State, name: string, source = state): Verdict {
   const owners = [...ownersOf(object).map(({ uid }) => uid), ...(definition ? [definition] : [])]
   if (
     !object.metadata.deletionTimestamp &&
-    owners.some((uid) => awaitsRestore(state.view, stored, uid))
+    owners.some((uid) => awaitsRestore(state, stored, uid))
   )
     return { isPostponed: true }
   const resource = resourceOfDocument(state, stored)

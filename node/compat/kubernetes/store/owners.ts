@@ -10,6 +10,7 @@ import { builtInKind } from '../objects/groups.ts'
 import type { Fields, KubeObject } from '../objects/object.ts'
 import { jobIdOf, workloadKinds } from '../translate/names.ts'
 import type { Stored } from './documents.ts'
+import type { State } from './state.ts'
 
 export interface OwnerReference {
   readonly apiVersion: string
@@ -76,9 +77,11 @@ export function deletedAt(view: ClusterView, uid: string): Stamp {
 }
 
 /** Whether the dependent was just restored from before the deletion of its owner, which may be about to follow. */
-export function awaitsRestore(view: ClusterView, dependent: Stored, owner: string): boolean {
-  const at = deletedAt(view, owner)
-  const isRecent = dependent.stamp > stampAt(Math.floor(view.time()) - restoreMs)
+export function awaitsRestore(state: State, dependent: Stored, owner: string): boolean {
+  const at = deletedAt(state.view, owner)
+  // The wait must end before the tombstone expires. Otherwise the dependent is never collected.
+  const waitMs = Math.min(restoreMs, Math.floor(state.backend.config.tombstoneTtlMs / 4))
+  const isRecent = dependent.stamp > stampAt(state.now - waitMs)
   return isRecent && (dependent.content().writtenAt ?? 0) < at && at < dependent.stamp
 }
 
