@@ -84,10 +84,7 @@ export function verdictOn(state: State, name: string, source = state): Verdict {
     return nothing
   const { object, definition } = stored.content()
   const owners = [...ownersOf(object).map(({ uid }) => uid), ...(definition ? [definition] : [])]
-  if (
-    !object.metadata.deletionTimestamp &&
-    owners.some((uid) => awaitsRestore(state, stored, uid))
-  )
+  if (!object.metadata.deletionTimestamp && owners.some((uid) => awaitsRestore(state, stored, uid)))
     return { isPostponed: true }
   const resource = resourceOfDocument(state, stored)
   const held = resource?.remove && find(source, { resource, ...namedBy(object) })
