@@ -27,7 +27,7 @@ export class Door {
     return this.machine.isUp && this.machine.life === this.#life
   }
 
-  /** `onAnswer` is told whether the write stays. It is never called if the agent dies first. */
+  /** `onAnswer` gets the problem if the write is refused. It is never called if the agent dies first. */
   write(command: Command, onAnswer: (problem: Problem | undefined) => void): void {
     this.machine.request(command, (reply) => {
       const isMade = reply.ok || reply.problem.code === 'too-few-copies'
