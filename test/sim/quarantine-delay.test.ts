@@ -15,17 +15,22 @@ const spec = {
   update: { minHealthyTime: '10m' },
 }
 
+function startJob(seed) {
+  const cluster = new Simulator({ seed, members: 7 })
+  startWarm(cluster)
+  for (const { runtime } of cluster.machines) runtime.failedPpm = 0
+  cluster.run(2 * second)
+  const command = { type: 'submit-job', spec, mode: 'upsert', copies: null, ifMatch: null }
+  cluster.machines[0].request(command, ({ ok }) => assert.ok(ok))
+  cluster.run(3 * second)
+  const hosts = cluster.machines.filter(({ runtime }) => runtime.running().length > 0)
+  const others = cluster.machines.filter((machine) => !hosts.includes(machine))
+  return { cluster, hosts, others }
+}
+
 test('the delay does not count from an earlier network partition', () => {
   for (const seed of [1, 2, 3]) {
-    const cluster = new Simulator({ seed, members: 7 })
-    startWarm(cluster)
-    for (const { runtime } of cluster.machines) runtime.failedPpm = 0
-    cluster.run(2 * second)
-    const command = { type: 'submit-job', spec, mode: 'upsert', copies: null, ifMatch: null }
-    cluster.machines[0].request(command, ({ ok }) => assert.ok(ok))
-    cluster.run(3 * second)
-    const hosts = cluster.machines.filter(({ runtime }) => runtime.running().length > 0)
-    const others = cluster.machines.filter((machine) => !hosts.includes(machine))
+    const { cluster, hosts, others } = startJob(seed)
     const [few, many] = [hosts, others].map((side) => new Set(side.map(({ index }) => index)))
     const barriers = [new Barrier(few, many), new Barrier(many, few)]
     for (const barrier of barriers) cluster.network.raise(barrier)
@@ -39,6 +44,21 @@ test('the delay does not count from an earlier network partition', () => {
       const delayMs = core.view().job('app').quarantine.retryAt - lostAt
       assert.ok(delayMs >= 120_000, `seed ${seed}: ${name} retries after ${delayMs} ms`)
     }
+  }
+})
+
+test('a later failure is not part of the outage, also for agents that have restarted since', () => {
+  for (const seed of [1, 2, 3]) {
+    const { cluster, hosts, others } = startJob(seed)
+    for (const host of hosts) host.powerOff()
+    cluster.run(40 * second)
+    for (const machine of others) machine.killAgent()
+    for (const machine of others) machine.start(others)
+    cluster.run(2 * second)
+    others.pop().powerOff()
+    cluster.run(20 * second)
+    for (const { core, name } of others)
+      assert.ok(core.view().job('app').quarantine, `seed ${seed}: ${name} keeps the quarantine`)
   }
 })
 

@@ -51,7 +51,8 @@ export class Bystanders {
   existFor(wave: readonly Loss[]): boolean {
     const victims = new Set(wave.map(({ member }) => member))
     const from = this.#context.toNow(millisOf(Math.min(...wave.map(({ began }) => began))))
-    const to = Math.max(...wave.map(({ noticedAt }) => noticedAt)) + sameOutageMs
+    // A restarted agent notices old losses again. The outage still ended with the recorded deaths.
+    const to = Math.max(...wave.map(({ delayFrom }) => delayFrom)) + sameOutageMs
     const hasRebooted = wave.some(({ evidence }) => evidence === 'confirmed')
     const events = [...this.#deaths, ...(hasRebooted ? this.#restarts : [])]
     return events.some(([member, at]) => at > from && at < to && !victims.has(member))
