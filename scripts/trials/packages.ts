@@ -92,7 +92,8 @@ function watchTwins({ agents }: LocalCluster) {
 async function undergo(name: string, cluster: LocalCluster): Promise<Account> {
   const { options, upgrade, library, hasPrimary, secret, further = {} } = trials[name]!
   const first = cluster.agents[0]!
-  const password = randomUUID()
+  // With a password, the client authenticates.
+  const password = secret === undefined ? '' : randomUUID()
   if (secret !== undefined) await said(first, `secret set ${secret}`, password)
   await timed(`install ${name}`, () => said(first, `install ${name} ${options} ${patience}`))
   const apis = cluster.agents.map(({ api }) => api)
