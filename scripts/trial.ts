@@ -39,11 +39,12 @@ keys: the cluster's key is rotated and a node is revoked, while a service gets 1
   It fails if one of them fails elsewhere than on that node. Then both sides of a partition rotate. It needs root.
 peers: a member that holds the key attacks an agent in many ways. It fails if the agent ends, takes 300 MiB, stops its
   task, is declared dead or hears of no new job afterwards. It needs Linux. $ONLY selects attacks by a pattern.
-install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian and Ubuntu,
+install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian,
   one of them virtual. It needs root, what release.ts needs, systemd-nspawn, qemu-system-x86_64, qemu-aarch64-static,
-  rpm, dockerd, docker-compose, ansible-playbook, dpkg-scanpackages, shellcheck, lintian, ansible-lint, terraform, and
-  Ubuntu's keys in /usr/share/keyrings/ubuntu-archive-keyring.gpg.
+  rpm, dockerd, docker-compose, ansible-playbook, dpkg-scanpackages, shellcheck, lintian, ansible-lint and terraform.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
+install-ubuntu: the same with the deb on Ubuntu 24.04. It needs root, what release.ts needs, systemd-nspawn, mmdebstrap,
+  and Ubuntu's keys in /usr/share/keyrings/ubuntu-archive-keyring.gpg.
 new-user: an ordinary user on a minimal Debian 12 runs npm start and npm test, and installs from the package and from
   a git URL. It uses the last commit, and needs root and mmdebstrap.
 servers: the deb is installed with the mesh on two emulated Debian machines, one with ufw and one with firewalld. All

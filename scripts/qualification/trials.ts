@@ -18,7 +18,7 @@ import { tryDoctor } from '../trials/doctor/trial.ts'
 import { countImports } from '../trials/imports/count.ts'
 import { tryImports } from '../trials/imports/trial.ts'
 import { tryIngress } from '../trials/ingress/trial.ts'
-import { tryInstall } from '../trials/install/trial.ts'
+import { tryInstall, tryInstallOnUbuntu } from '../trials/install/trial.ts'
 import { tryJoin } from '../trials/join/trial.ts'
 import { tryKeys } from '../trials/keys/trial.ts'
 import { tryRbac } from '../trials/kubectl/rbac.ts'
@@ -73,6 +73,7 @@ export const trials: { readonly [name: string]: Trial } = {
   keys: tryKeys,
   peers: tryPeers,
   install: tryInstall,
+  'install-ubuntu': tryInstallOnUbuntu,
   'new-user': tryNewUser,
   servers: tryServers,
   upgrade: tryUpgrade,

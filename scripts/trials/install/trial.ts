@@ -27,7 +27,6 @@ const story = (name: string, system?: System) => () =>
 const parts: { readonly [name: string]: () => void | Promise<void> } = {
   lint: () => inDirectory(lint),
   deb: story('deb'),
-  ubuntu: story('deb', 'ubuntu'),
   single: story('single_file'),
   unprivileged: story('unprivileged'),
   rpm: () => inDirectory(tryRpm),
@@ -36,6 +35,13 @@ const parts: { readonly [name: string]: () => void | Promise<void> } = {
   mesh: () => inDirectory((at) => tryVirtual(at, 'mesh')),
   ansible: tryAnsible,
   'cloud-init': tryCloudInit,
+}
+
+/** This is a trial of its own, because it needs Ubuntu's archive and keys. */
+export async function tryInstallOnUbuntu(): Promise<boolean> {
+  prepare()
+  await story('deb', 'ubuntu')()
+  return true
 }
 
 export async function tryInstall(): Promise<boolean> {
