@@ -306,6 +306,11 @@ export interface Problem {
   readonly copies?: number
 }
 
+/** Whether a write that was answered with this problem may still be made. `too-few-copies` is a write that was made. */
+export function isOutcomeUnknown({ code, cause }: Problem): boolean {
+  return code === 'outcome-unknown' || cause?.code === 'may-be-stored'
+}
+
 export type ProblemCode =
   | 'invalid' // 422
   | 'not-found' // 404

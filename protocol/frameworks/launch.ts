@@ -1,6 +1,6 @@
 /** The job of a task or of a task group: a batch that runs once, and only on the member that was offered. */
 import type { JobId, MemberId } from '../base/id.ts'
-import type { Problem } from '../contract/request.ts'
+import { isOutcomeUnknown, type Problem } from '../contract/request.ts'
 import type { Change } from './changes.ts'
 import { type Framework, put, type Task, taskName } from './records.ts'
 import type { Room } from './room.ts'
@@ -54,6 +54,6 @@ export function launching(spec: object, tasks: readonly Task[]): Change {
 }
 
 /** Returns the state of a task whose launch was refused. `TASK_DROPPED` promises that it never starts. */
-export function refusedState({ cause }: Problem): 'TASK_DROPPED' | 'TASK_UNKNOWN' {
-  return cause?.code === 'may-be-stored' ? 'TASK_UNKNOWN' : 'TASK_DROPPED'
+export function refusedState(problem: Problem): 'TASK_DROPPED' | 'TASK_UNKNOWN' {
+  return isOutcomeUnknown(problem) ? 'TASK_UNKNOWN' : 'TASK_DROPPED'
 }

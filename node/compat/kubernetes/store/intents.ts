@@ -8,7 +8,11 @@
  */
 import { fingerprint } from '../../../../protocol/base/hash.ts'
 import type { Millis, Stamp } from '../../../../protocol/base/id.ts'
-import type { DocumentChange, Problem } from '../../../../protocol/contract/request.ts'
+import {
+  type DocumentChange,
+  isOutcomeUnknown,
+  type Problem,
+} from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { kinds } from '../../../../protocol/records/kinds.ts'
 import type { Backend } from '../../../api/backend.ts'
@@ -64,8 +68,7 @@ export async function withIntent(
   const refused = await update(backend, lists, (intents) => [...intents, own].slice(-intentsMax))
   if (refused !== undefined) return refused
   const problem = await write()
-  const isUnknown = problem?.code === 'outcome-unknown' || problem?.cause?.code === 'may-be-stored'
-  if (problem !== undefined && !isUnknown) await withdraw(backend, plan, own)
+  if (problem !== undefined && !isOutcomeUnknown(problem)) await withdraw(backend, plan, own)
   return problem
 }
 

@@ -1,6 +1,7 @@
 /** RESERVE, UNRESERVE, CREATE and DESTROY within one ACCEPT. All of them are written together, before its tasks. */
 import { randomUUID } from 'node:crypto'
 import { fingerprint } from '../../../../protocol/base/hash.ts'
+import { isOutcomeUnknown } from '../../../../protocol/contract/request.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import { commandOf } from '../../../../protocol/frameworks/changes.ts'
 import { holdingsOf, lotOf } from '../../../../protocol/frameworks/holdings.ts'
@@ -112,8 +113,7 @@ export class Reserving {
     if (problem === undefined) return
     const [issue] = problem.issues ?? []
     const why = issue ? `${problem.detail}: ${issue.path} ${issue.message}` : problem.detail
-    const state =
-      problem.cause?.code === 'may-be-stored' ? 'OPERATION_UNKNOWN' : 'OPERATION_DROPPED'
+    const state = isOutcomeUnknown(problem) ? 'OPERATION_UNKNOWN' : 'OPERATION_DROPPED'
     for (const { given } of this.#applied) this.#refuse(given, state, why)
   }
 
