@@ -10,7 +10,7 @@ import { gateOf } from '../../gate.ts'
 
 const test = suite('Mesos on a full disk')
 
-/** Accepts an offer with `operationFor`, twice. The disk fails during the first write, and is known to be full at the second. */
+/** Accepts two offers. The disk fails during the first write, and is known to be full at the second. */
 async function statesAfter(operationFor, statusOf) {
   const cluster = new TestCluster(['n1', 'n2'])
   const backend = new TestBackend(cluster, 'n1')
