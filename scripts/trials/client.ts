@@ -20,6 +20,7 @@ interface ClientInit {
   readonly name: string
   /** The package of PyPI that it needs, if any. */
   readonly library: string | undefined
+  /** Empty if the service has no authentication. */
   readonly password: string
   readonly apis: readonly string[]
   /** A command to run it with, for example to enter a network namespace. */

@@ -43,7 +43,7 @@ export async function tryDatabases(bed: MeshBed): Promise<void> {
     return 1
   })
   await said(p1, 'install kafka --set disk=1024 --wait --timeout 10m')
-  await step('Kafka', () => write(bed, 'kafka', 'kafka-python==3.0.13', password))
+  await step('Kafka', () => write(bed, 'kafka', 'kafka-python==3.0.13', ''))
 }
 
 async function write(
