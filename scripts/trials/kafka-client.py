@@ -8,6 +8,7 @@ import os
 import sys
 import threading
 import time
+from contextlib import closing
 
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import NewTopic
@@ -36,15 +37,16 @@ def follow():
     """Reads as a member of a group while the others write, and then the rest. The group remembers how far it was."""
     while True:
         try:
+            # An abandoned consumer would stay in the group, and keep its partitions for five minutes.
             consumer = KafkaConsumer(TOPIC, **settings(), group_id="trial", auto_offset_reset="earliest")
-            while True:
-                found = consumer.poll(timeout_ms=1000)
-                followed.extend(int(message.value) for messages in found.values() for message in messages)
-                if read.is_set():
-                    return consumer.close()
+            with closing(consumer):
+                while not read.is_set():
+                    found = consumer.poll(timeout_ms=1000)
+                    followed.extend(int(message.value) for messages in found.values() for message in messages)
+            return
         except KafkaError as error:
             # It fails at once when no broker runs.
-            print(f"the reader begins anew: {error!r}", file=sys.stderr, flush=True)
+            print(f"the reader restarts after {len(followed)} messages: {error!r}", file=sys.stderr, flush=True)
 
 
 def read_all():
