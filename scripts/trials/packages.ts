@@ -5,6 +5,8 @@
 import { randomUUID } from 'node:crypto'
 import { chmodSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { render } from '../../node/features/packages/render.ts'
+import { findPackage } from '../../node/features/packages/sources.ts'
 import { type LocalAgent, LocalCluster, until } from '../cluster/cluster.ts'
 import { said } from '../testbed/client/command-line.ts'
 import { runningOf } from '../testbed/client/shapes.ts'
@@ -55,11 +57,12 @@ const patience = '--timeout 20m'
 const patienceMs = 1_200_000
 
 export async function tryPackage(name: string): Promise<boolean> {
+  const systemJobs = await systemJobsOf(name)
   // One more than instances, so that a volume can move. It gets another address then, as on another machine.
   const cluster = await LocalCluster.start({ agents: 4, hostOf: (i) => `127.0.0.${i + 1}` })
   // Programs that refuse to run as root have to reach their volumes.
   chmodSync(cluster.directory, 0o755)
-  const twins = watchTwins(cluster)
+  const twins = watchTwins(cluster, systemJobs)
   try {
     const account = await undergo(name, cluster)
     const isGood =
@@ -73,14 +76,23 @@ export async function tryPackage(name: string): Promise<boolean> {
   }
 }
 
+async function systemJobsOf(name: string): Promise<string[]> {
+  const { jobs } = render(await findPackage(name), name, {})
+  return jobs.filter(({ type }) => type === 'system').map(({ id }) => String(id))
+}
+
 /**
  * Finds two instances of one slot that have processes at the same moment. They would write into the same files, and
- * Kafka loses its log then.
+ * Kafka loses its log then. A system job has the same slot on each node.
  */
-function watchTwins({ agents }: LocalCluster) {
+function watchTwins({ agents }: LocalCluster, systemJobs: readonly string[]) {
   const found = new Set<string>()
+  const qualified = (id: string, { name }: LocalAgent): string =>
+    systemJobs.some((job) => id.startsWith(`${job}.`)) ? `${name}/${id}` : id
   const look = () => {
-    const present = agents.flatMap((agent) => agent.taskAllocations()).sort()
+    const present = agents
+      .flatMap((agent) => agent.taskAllocations().map((id) => qualified(id, agent)))
+      .sort()
     const slotOf = (allocation: string) => allocation.slice(0, allocation.lastIndexOf('.'))
     for (const [i, each] of present.entries())
       if (i > 0 && slotOf(each) === slotOf(present[i - 1]!)) found.add(`${present[i - 1]} ${each}`)
