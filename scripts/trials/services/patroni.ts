@@ -133,21 +133,41 @@ class Patronis {
     return this.#bed.on(machine, join(this.#postgres, 'psql'), '-XAtq', target, '--command', sql)
   }
 
+  /** Resolves with true if these Services lead to the pod from each machine, and otherwise with the answers. */
+  async areAt(
+    primary: Shown,
+    machines: readonly number[],
+    names: readonly string[],
+  ): Promise<true | string[]> {
+    const sql = "select current_setting('cluster_name'), pg_is_in_recovery(), inet_server_addr()"
+    const asked = machines.flatMap((i) => names.map((name) => this.query(i, name, sql)))
+    const answers = await Promise.all(asked)
+    return answers.every((each) => each === `db|f|${primary.status.podIP}`) || answers
+  }
+
+  /** The primary renews its lock at other agents, for longer than the lock lasts. */
+  async expectLockKept(primary: Shown): Promise<void> {
+    const since = Date.now()
+    const holder = async (): Promise<string> => {
+      const { metadata } = await this.#bed.ask('GET', '/api/v1/namespaces/shop/endpoints/db')
+      const { leader, renewTime, ttl } = metadata.annotations
+      return Date.parse(renewTime) > since + 1000 * Number(ttl) ? leader : 'too early'
+    }
+    await expect('the primary keeps its lock', holder, primary.metadata.name)
+  }
+
   /** Resolves with the primary, once both Services lead to it from each of the machines. */
   async expectPrimary(
     machines: readonly number[],
     isWanted: (pod: Shown) => boolean,
   ): Promise<Shown> {
     let primary: Shown
-    const sql = "select current_setting('cluster_name'), pg_is_in_recovery(), inet_server_addr()"
     const isFollowed = async (): Promise<unknown> => {
       // The old primary keeps its label while its node is unreachable.
       const [pod, ...others] = (await this.#bed.pods('role=primary')).filter(isReady)
       if (pod === undefined || others.length > 0 || !isWanted(pod)) return 'no new primary'
       primary = pod
-      const asked = machines.flatMap((i) => services.map((name) => this.query(i, name, sql)))
-      const answers = await Promise.all(asked)
-      return answers.every((each) => each === `db|f|${pod.status.podIP}`) || answers
+      return this.areAt(pod, machines, services)
     }
     await expect(
       `both Services lead to the primary from ${machines.length} nodes`,
@@ -198,20 +218,19 @@ export async function tryPatroni(bed: ServicesBed): Promise<void> {
   const lost = bed.cluster.agents.indexOf(bed.agentOf(second))
   await bed.cluster.agents[lost]!.kill()
   const left = [0, 1, 2].filter((each) => each !== lost)
-  const third = await patronis.expectPrimary(
-    left,
-    (pod) => pod.spec.nodeName !== second.spec.nodeName,
-  )
-  await patronis.query(left[0]!, 'db-primary', 'insert into rows values (3)')
+  await patronis.expectLockKept(second)
+  // Its pod is not ready now, so the Service with a selector has no endpoint, as in Kubernetes.
+  await expect('db leads to the same primary', () => patronis.areAt(second, left, ['db']), true)
+  await patronis.query(left[0]!, 'db', 'insert into rows values (3)')
   await bed.restartAgents()
-  await patronis.expectPrimary([0, 1, 2], (pod) => pod.metadata.uid === third.metadata.uid)
+  await patronis.expectPrimary([0, 1, 2], (pod) => pod.metadata.uid === second.metadata.uid)
   await patronis.expectReplicas()
 
   say("Patroni: the primary's machine dies")
-  const dead = bed.cluster.agents.indexOf(bed.agentOf(third))
+  const dead = bed.cluster.agents.indexOf(bed.agentOf(second))
   await bed.powerOff(dead)
   const alive = [0, 1, 2].filter((each) => each !== dead)
-  await patronis.expectPrimary(alive, (pod) => pod.spec.nodeName !== third.spec.nodeName)
+  await patronis.expectPrimary(alive, (pod) => pod.spec.nodeName !== second.spec.nodeName)
   assert.equal(await patronis.query(alive[0]!, 'db', 'select sum(n) from rows'), '6')
   await bed.restartAgents()
   await bed.ask('DELETE', '/apis/apps/v1/namespaces/shop/statefulsets/db')
