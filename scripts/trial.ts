@@ -7,8 +7,8 @@ const usage = `node scripts/trial.ts ${Object.keys(trials).join('|')}
 
 kafka: a client writes all the time, while each instance is killed with its machine, drained, moved and
   upgraded. It fails if a write was lost that had been confirmed.
-postgres: the same with a primary and its replica. At the end all machines stop, and all start but the one of the
-  primary. It fails if the replica, which lacks rows by then, takes writes.
+postgres: the same with a primary and its replica, which must get no traffic during a slow promotion. At the end all
+  machines stop, and all start but that of the primary. It fails if the replica, which lacks rows by then, takes writes.
 cassandra, hdfs: the same with these.
 kafka-scaling, cassandra-scaling: the service grows to four instances, shrinks to three and restarts, with the mesh and
   process isolation. It fails if a write fails or is lost. It needs root.

@@ -11,6 +11,7 @@ import { type LocalAgent, LocalCluster, until } from '../cluster/cluster.ts'
 import { said } from '../testbed/client/command-line.ts'
 import { runningOf } from '../testbed/client/shapes.ts'
 import { type Account, Client } from './client.ts'
+import { promoteSlowly } from './slow-promotion.ts'
 import { findPrimary, startWithoutPrimary, type Whole } from './stale-primary.ts'
 
 interface Trial {
@@ -40,7 +41,10 @@ const trials: { readonly [name: string]: Trial } = {
     library: 'psycopg[binary]==3.3.9',
     hasPrimary: true,
     secret: 'postgres-password',
-    further: { 'stop all, and start all but the primary of': startWithoutPrimary },
+    further: {
+      'delay the promotion of': promoteSlowly,
+      'stop all, and start all but the primary of': startWithoutPrimary,
+    },
   },
   cassandra: {
     options: '--set disk=1024 --set heap=512',

@@ -34,11 +34,19 @@ export async function findPrimary(agent: LocalAgent, name: string): Promise<Allo
   return found!
 }
 
+export async function findReplica(
+  agent: LocalAgent,
+  name: string,
+  primary: AllocationShape,
+): Promise<AllocationShape> {
+  const running = await runningOf(agent, name)
+  return running.find(({ slot }) => servers.includes(slot) && slot !== primary.slot)!
+}
+
 export async function startWithoutPrimary({ name, cluster, client }: Whole): Promise<void> {
   const { agents } = cluster
   const primary = await findPrimary(agents[0]!, name)
-  const running = await runningOf(agents[0]!, name)
-  const stale = running.find(({ slot }) => servers.includes(slot) && slot !== primary.slot)!
+  const stale = await findReplica(agents[0]!, name, primary)
   const agentOf = (node: string) => agents.find((each) => each.name === node)!
 
   await agentOf(stale.node).killMachine()

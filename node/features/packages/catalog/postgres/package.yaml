@@ -1,5 +1,5 @@
 package: postgres
-version: 18.6-14
+version: 18.6-15
 description: PostgreSQL, with optional replicas and automatic failover
 licence: PostgreSQL
 options:
@@ -520,11 +520,13 @@ jobs:
         resources: { cpu: 500, memory: "{package.memory}" }
         checks:
           - { type: command, command: [sh, healthy.sh], for: readiness, interval: 2s }
+          # The status says only that it has the leader lock. It is read-only until its role has changed.
           - {
               if: replicas,
               type: http,
               port: patroni,
               path: /primary,
+              body: '"role": "primary"',
               for: service,
               interval: 1s,
               failures: 1,
