@@ -52,16 +52,27 @@ function addedTo(name: string, { inventory }: ServiceSources): Added[] {
 function runningIn(name: string, sources: ServiceSources): Added[] {
   return addedTo(name, sources).filter(
     ({ placed }) =>
-      placed.body.state === 'running' &&
-      !sources.isLost(placed) &&
-      sources.inventory.mesh.hostOf(placed) !== undefined,
+      placed.body.state === 'running' && sources.inventory.mesh.hostOf(placed) !== undefined,
   )
 }
 
+/**
+ * A leader that lists itself, such as Patroni, keeps its lock when only its agent is down. No other instance would take
+ * over, so its word counts for more than the state of its node.
+ */
+function isVouchedFor({ placed, isHealthy, tags }: Added, { inventory }: ServiceSources): boolean {
+  const isDeleted = inventory.written.instance(placed.body.id)?.isDeleted
+  return isHealthy && tags.includes(writtenTag) && !isDeleted
+}
+
 export function writtenEndpoints(name: string, sources: ServiceSources): EndpointView[] {
-  return runningIn(name, sources).flatMap(({ placed, isHealthy, ports, tags }) =>
+  const routed = runningIn(name, sources).filter(
+    (added) => !sources.isLost(added.placed) || isVouchedFor(added, sources),
+  )
+  return routed.flatMap(({ placed, isHealthy, ports, tags }) =>
     ports.flatMap((mapping): EndpointView[] => {
       const { member, body } = placed
+      const isLost = sources.isLost(placed)
       const portName = declaredPort(placed, mapping, sources)
       const host = portName === undefined ? body.address : sources.inventory.mesh.hostOf(placed)
       if (host === undefined) return []
@@ -72,7 +83,8 @@ export function writtenEndpoints(name: string, sources: ServiceSources): Endpoin
           member,
           host,
           port: portName === undefined ? mapping.port : body.ports[portName]!,
-          healthy: isHealthy,
+          healthy: isHealthy && !isLost,
+          ...(isLost && { isLastResort: true }),
           portName,
           listen: mapping.listen,
           isUdp: mapping.isUdp === true,
@@ -122,7 +134,8 @@ export function externalEndpoints(
 /** Clients connect to these addresses themselves, so any address will do. */
 export function hostsOf(name: string, sources: ServiceSources): { [name: string]: ServiceHost } {
   const { inventory, range } = sources
-  const ofInstances = runningIn(name, sources).map(({ placed, name, isHealthy }) => {
+  const present = runningIn(name, sources).filter(({ placed }) => !sources.isLost(placed))
+  const ofInstances = present.map(({ placed, name, isHealthy }) => {
     const { job, slot, address } = placed.body
     const ofSlot = inventory.index(addressBook).slotAddress(job, slot, range())
     return { name, isHealthy, address: address ?? ofSlot ?? inventory.mesh.hostOf(placed)! }

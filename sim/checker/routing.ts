@@ -3,6 +3,7 @@
  * tasks that run on the machines and from the stored documents, without any index of the core.
  */
 import type { AllocationId, JobId } from '../../protocol/base/id.ts'
+import type { EndpointView } from '../../protocol/contract/service.ts'
 import type { ClusterView } from '../../protocol/contract/view.ts'
 import { folderOf } from '../../protocol/records/job/job-id.ts'
 import { serviceIn } from '../../protocol/records/job/service.ts'
@@ -60,8 +61,13 @@ export class RoutingChecker {
       const address = first.service(name)?.address
       return up.flatMap(({ name: node, core }) => {
         const { endpoints = [], external = [], address: own } = core.view().service(name) ?? {}
+        // A listed instance of a node that is down may be the last resort, but never healthy.
+        const isKept = ({ allocation, healthy }: EndpointView): boolean =>
+          !healthy &&
+          core.view().allocation(allocation)?.state === 'lost' &&
+          service?.targets.some((each) => each.allocation === allocation && each.isReady) === true
         const actual = listOf([
-          ...endpoints.map(({ allocation }) => allocation),
+          ...endpoints.filter((each) => !isKept(each)).map(({ allocation }) => allocation),
           ...external.map(({ host }) => host),
         ])
         if (actual !== expected)

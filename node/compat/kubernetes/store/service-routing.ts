@@ -159,8 +159,8 @@ function podAt(state: State, namespace: string, listed: ListedAddress): Allocati
     state.requireJobs(jobs)
     const live = jobs
       .flatMap((job) => view.allocations({ job }))
-      .filter((each) => each.state !== 'lost' && !isEnded(each.state))
-      .sort((a, b) => Number(a.state === 'running') - Number(b.state === 'running'))
+      .filter(({ body }) => !isEnded(body.state))
+      .sort((a, b) => claimOf(a) - claimOf(b))
     return new Map(
       live.flatMap((each) => [
         [view.slotAddress(each.body.job, each.body.slot), each],
@@ -169,6 +169,12 @@ function podAt(state: State, namespace: string, listed: ListedAddress): Allocati
     )
   })
   return byAddress.get(listed.ip) ?? podAtNode(state, namespace, listed)
+}
+
+/** The pods of one slot share its address, and the one with the strongest claim is meant. */
+function claimOf({ state }: AllocationView): number {
+  if (state === 'lost') return 0
+  return state === 'running' ? 2 : 1
 }
 
 /** A pod without an address of its own shows that of its node, so only its name tells which one is meant. */

@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../../node/compat/kubernetes/objects/object.ts'
+import { readService } from '../../../../node/features/discovery/read-table.ts'
 import { memberNamed } from '../../api/cluster.ts'
 import { askOf } from '../../api/fixture.ts'
 import { service, World, workload } from './world.ts'
@@ -69,6 +70,27 @@ test('a pod of a StatefulSet is not ready, and keeps the labels that it gets mea
     assert.equal(routedAt(world, 'n1', 'all').sort(), ['n1', 'n2'])
     const { metadata } = (await world.ask('GET', `${shop}/pods/${name}`)).json
     assert.equal([metadata.uid, metadata.labels.role], [uid, 'replica'])
+  }))
+
+test('a pod that Endpoints list gets traffic while no other does, since only its agent may be down', () =>
+  withLostPrimary('StatefulSet', async (world, lost) => {
+    const other = (await podsOf(world)).find(({ spec }) => spec.nodeName === 'n1')!
+    const spec = { ports: [{ port: 80 }] }
+    await world.put('shop', { apiVersion: 'v1', kind: 'Service', metadata: { name: 'lock' }, spec })
+    const routed = () =>
+      readService(world.cluster.view(), 'shop/lock')!.ports[80].map(({ node }) => node.slice(-2))
+    const list = async (field: string, ...pods: Fields[]) => {
+      const addresses = pods.map(({ status }) => ({ ip: status.podIP }))
+      const subsets = [{ [field]: addresses, ports: [{ port: 80 }] }]
+      await world.ask('DELETE', `${shop}/endpoints/lock`)
+      await world.ask('POST', `${shop}/endpoints`, { metadata: { name: 'lock' }, subsets })
+      return routed()
+    }
+    assert.equal(await list('addresses', lost, other), ['n1'])
+    assert.equal(await list('notReadyAddresses', lost), [])
+    assert.equal(await list('addresses', lost), ['n2'])
+    await world.ask('DELETE', `${shop}/pods/${lost.metadata.name}`)
+    assert.equal(routed(), [])
   }))
 
 test('a replaced pod is terminating, and can leave a Service that selects its template', () =>
