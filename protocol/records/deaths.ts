@@ -1,4 +1,4 @@
-/** When stewards saw the nodes go down that ran unproven instances of the job (placement/quarantine/death-times.ts). */
+/** When the nodes of a job's unproven instances, and a bystander, went down (quarantine/death-times.ts). */
 import { limits } from '../base/limits.ts'
 import { type Infer, list, natural, object, text } from '../base/schema.ts'
 import { type Moved, movedTime } from './moved-times.ts'

@@ -15,13 +15,17 @@ const spec = {
   update: { minHealthyTime: '10m' },
 }
 
+function submit(cluster, spec) {
+  const command = { type: 'submit-job', spec, mode: 'upsert', copies: null, ifMatch: null }
+  cluster.machines[0].request(command, ({ ok }) => assert.ok(ok))
+}
+
 function startJob(seed) {
   const cluster = new Simulator({ seed, members: 7 })
   startWarm(cluster)
   for (const { runtime } of cluster.machines) runtime.failedPpm = 0
   cluster.run(2 * second)
-  const command = { type: 'submit-job', spec, mode: 'upsert', copies: null, ifMatch: null }
-  cluster.machines[0].request(command, ({ ok }) => assert.ok(ok))
+  submit(cluster, spec)
   cluster.run(3 * second)
   const hosts = cluster.machines.filter(({ runtime }) => runtime.running().length > 0)
   const others = cluster.machines.filter((machine) => !hosts.includes(machine))
@@ -59,6 +63,40 @@ test('a later failure is not part of the outage, also for agents that have resta
     cluster.run(20 * second)
     for (const { core, name } of others)
       assert.ok(core.view().job('app').quarantine, `seed ${seed}: ${name} keeps the quarantine`)
+  }
+})
+
+test('an update survives a rack outage, also if the other agents restart afterwards', () => {
+  for (const [seed, pause] of [
+    [1, 0],
+    [2, 0],
+    [1, 3],
+    [2, 3],
+  ]) {
+    const cluster = new Simulator({ seed, members: 15 })
+    startWarm(cluster)
+    for (const { runtime } of cluster.machines) runtime.failedPpm = 0
+    const tasks = [{ ...spec.tasks[0], env: { VERSION: '2' } }]
+    const update = { ...spec.update, healthyDeadline: '1h', progressDeadline: '2h', parallel: 2 }
+    for (const each of [{ update: { minHealthyTime: '1s' } }, { tasks, update }]) {
+      cluster.run(2 * second)
+      submit(cluster, { ...spec, ...each })
+      cluster.run(15 * second)
+    }
+    const hosts = cluster.machines.filter(({ runtime }) => runtime.running().length > 0)
+    const others = cluster.machines.filter((machine) => !hosts.includes(machine))
+    for (const machine of [...hosts, ...others.splice(-2)]) machine.powerOff()
+    cluster.run(40 * second)
+    for (const together of pause === 0 ? [others] : others.map((machine) => [machine])) {
+      for (const machine of together) machine.killAgent()
+      for (const machine of together) machine.start(others)
+      cluster.run(pause * second)
+    }
+    cluster.run(40 * second)
+    for (const { core, name } of others) {
+      const { quarantine, deployment } = core.view().job('app')
+      assert.equal([quarantine, deployment.state], [undefined, 'running'], `seed ${seed}: ${name}`)
+    }
   }
 })
 

@@ -47,15 +47,15 @@ export class Bystanders {
     return death === undefined ? undefined : Math.max(death, this.#lateLosses.get(member) ?? death)
   }
 
-  /** Whether others failed together with these. After a power cut of all, only their restarts were seen. */
-  existFor(wave: readonly Loss[]): boolean {
+  /** Returns a member that failed together with these. After a power cut of all, only their restarts were seen. */
+  findFor(wave: readonly Loss[]): MemberId | undefined {
     const victims = new Set(wave.map(({ member }) => member))
     const from = this.#context.toNow(millisOf(Math.min(...wave.map(({ began }) => began))))
     // A restarted agent notices old losses again. The outage still ended with the recorded deaths.
     const to = Math.max(...wave.map(({ delayFrom }) => delayFrom)) + sameOutageMs
     const hasRebooted = wave.some(({ evidence }) => evidence === 'confirmed')
     const events = [...this.#deaths, ...(hasRebooted ? this.#restarts : [])]
-    return events.some(([member, at]) => at > from && at < to && !victims.has(member))
+    return events.find(([member, at]) => at > from && at < to && !victims.has(member))?.[0]
   }
 }
 

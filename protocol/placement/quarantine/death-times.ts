@@ -1,6 +1,7 @@
 /**
- * When the nodes of a job's losses went down. That tells one round of losses from the next. A node knows only the time
- * of its reboot, and the others forget what they saw when they restart. So the steward writes it into a record.
+ * When the nodes of a job's losses went down, and a bystander. That tells one round of losses from the next, and
+ * from an outage. A node knows only the time of its reboot, and the others forget what they saw when they restart.
+ * So the steward writes it into a record.
  */
 import type { JobId, MemberId, Millis } from '../../base/id.ts'
 import type { Value } from '../../base/value.ts'
@@ -26,6 +27,17 @@ export class DeathTimes {
       .map(({ at }) => this.#context.toNow(at))
       .filter((at) => at > from && at <= to)
     return times.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...times)
+  }
+
+  /** Returns another member that, by the record, went down together with the last death of one of these. */
+  bystanderOf(job: JobId, victims: readonly MemberId[]): MemberId | undefined {
+    const recorded = this.#recorded(job)
+    const lastDeaths = victims.flatMap(
+      (each) => recorded.findLast(({ member }) => member === each) ?? [],
+    )
+    const isTogether = ({ at }: Death): boolean =>
+      lastDeaths.some((death) => Math.abs(death.at - at) < sameOutageMs)
+    return recorded.find((death) => !victims.includes(death.member) && isTogether(death))?.member
   }
 
   /** Adds the deaths of these members that this one has seen to the record. Only the job's steward may do that. */

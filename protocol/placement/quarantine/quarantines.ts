@@ -82,6 +82,8 @@ export class Quarantines {
   onMemberChanged(member: MemberId, now: Millis): void {
     const isAlive = this.#isAlive(member)
     this.bystanders.onMemberChanged(member, now)
+    // This member may be the bystander that ends a quarantine.
+    if (!isAlive) for (const job of this.#told.keys()) this.#changed.add(job)
     for (const placed of this.#init.inventory.allocationsOn(member)) {
       const job = jobOfRun(placed.body.job)
       if (!isAlive) this.#note(placed, now)
@@ -121,7 +123,7 @@ export class Quarantines {
       const standing = isMine(id) ? this.standingOf(id, now) : clear
       // The next loss may take this steward down. Batches are left out, because every outage hits many of them.
       if (standing.type === 'probation' && this.#init.inventory.job(id)?.spec.type !== 'batch')
-        this.#deathTimes.record(id, standing.members)
+        this.#deathTimes.record(id, standing.members.concat(standing.bystander ?? []))
       const quarantine = standing.type === 'quarantined' ? standing : undefined
       if (quarantine === undefined) this.#told.delete(id)
       if (!quarantine?.isCertain || (quarantine.revertAt ?? Number.POSITIVE_INFINITY) <= now)
@@ -164,7 +166,12 @@ export class Quarantines {
       allocations: () => this.#allocationsOf(job),
       isBelieved: (placed) =>
         this.#isAlive(placed.member) && this.#absenceOf(placed, now) === undefined,
-      hasBystanders: (wave) => this.bystanders.existFor(wave),
+      bystanderOf: (wave) =>
+        this.bystanders.findFor(wave) ??
+        this.#deathTimes.bystanderOf(
+          job.id,
+          wave.map(({ member }) => member),
+        ),
       nameOf: (member) => inventory.node(member)?.name ?? member,
       toNow: (time) => context.toNow(time),
       isInMinority: isMinority(context.presentCount(), inventory.nodeCount),

@@ -43,6 +43,8 @@ export type Standing =
       readonly type: 'probation'
       readonly members: readonly MemberId[]
       readonly lastLoss: AllocationId | undefined
+      /** Several losses count as one because of this node. */
+      readonly bystander?: MemberId
     }
   | ({ readonly type: 'quarantined' } & Quarantine)
 
@@ -53,8 +55,8 @@ export interface Evidence {
   allocations(): Iterable<Placed>
   /** Whether its member is alive, and has not been away since it wrote the record. */
   isBelieved(placed: Placed): boolean
-  /** Whether nodes without the version failed together with these. */
-  hasBystanders(wave: readonly Loss[]): boolean
+  /** Returns a node without the version that failed together with these. */
+  bystanderOf(wave: readonly Loss[]): MemberId | undefined
   nameOf(member: MemberId): string
   toNow(time: Millis): Millis
   /** True if this member sees no majority of the nodes. */
@@ -105,16 +107,19 @@ export function judge(evidence: Evidence): Standing {
   const losses = waves.flat()
   const members = [...new Set(losses.map(({ member }) => member))]
   const lastLoss = losses.findLast((loss) => loss.evidence !== 'suspected')?.allocation
-  const probation: Standing = { type: 'probation', members, lastLoss }
+  const probation = { type: 'probation', members, lastLoss } as const
   if (losses.length < lossesMax) return losses.length === 0 ? clear : probation
   // One outage counts once, however many instances it has hit.
-  if (waves.length === 1 && evidence.hasBystanders(losses)) return probation
+  const [firstWave = [], ...laterWaves] = waves
+  const bystander = evidence.bystanderOf(firstWave)
+  if (bystander !== undefined && laterWaves.length === 0) return { ...probation, bystander }
   const noticedAt = Math.max(...losses.map((loss) => loss.noticedAt))
-  const isCertain = losses.filter((loss) => loss.evidence !== 'suspected').length >= lossesMax
+  const firstCount = Math.min(countCertain(firstWave), bystander === undefined ? Infinity : 1)
+  const isCertain = firstCount + countCertain(laterWaves.flat()) >= lossesMax
   const delayMs = Math.min(firstRetryMs * retryFactor ** (waves.length - 1), retryMaxMs)
   const delayFrom = Math.max(...losses.map((loss) => loss.delayFrom))
   const revertAt = canRevert && isCertain ? revertTime(waves, noticedAt, evidence) : undefined
-  // The steward has not reverted, so it has seen bystanders. A node that has restarted since does not know them.
+  // The steward has not reverted, so it has seen a bystander. It may have been unable to record that.
   if (waves.length === 1 && evidence.now >= (revertAt ?? Infinity) + firstRetryMs) return probation
   return {
     type: 'quarantined',
@@ -126,6 +131,10 @@ export function judge(evidence: Evidence): Standing {
     retryAnywhereAt: delayFrom + delayMs,
     revertAt,
   }
+}
+
+function countCertain(losses: readonly Loss[]): number {
+  return losses.filter(({ evidence }) => evidence !== 'suspected').length
 }
 
 /** After a single wave, a node that is back may try one instance at once. That harms no further machine. */
