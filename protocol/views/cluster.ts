@@ -150,7 +150,7 @@ export function createView(sources: Sources): ClusterView {
     startObstacle: (job, member) => placement.startObstacle(job, member, sources.now()),
     firmBounds: (job) => firmBoundsOf(job, placement.steward.scarcity),
     quotas: () => viewQuotas(placement.steward.scarcity),
-    ...serviceViews({ inventory, context: replica, isLost, range }),
+    ...serviceViews({ inventory, context: replica, isLost, isMissing: missingOf(sources), range }),
     follow: () => placement.followers.follow(),
     stateUsed: () => replica.used(),
     counts: () => viewCounts(sources),
@@ -347,6 +347,10 @@ function countFailed(job: Job, sources: Sources): number {
 /** One whose agent went and left its tasks running is not lost before the agent should be back. */
 function lossOf({ shards }: Sources): IsLost {
   return ({ member, body }) => !isEnded(body.state) && shards.isLost(member)
+}
+
+function missingOf(sources: Sources): (member: MemberId) => boolean {
+  return (member) => sources.membership.parts.recorded.isMissing(member)
 }
 
 function selectAllocations(

@@ -1,6 +1,6 @@
 /** The services as this member knows them: their addresses, and where their instances are reached. */
 
-import { compareText, type JobId } from '../base/id.ts'
+import { compareText, type JobId, type MemberId } from '../base/id.ts'
 import { lowerBound } from '../base/list.ts'
 import { remembered } from '../base/remembered.ts'
 import { withPrefix } from '../base/sorted-keys.ts'
@@ -34,6 +34,8 @@ export interface ServiceSources {
   readonly inventory: Inventory
   readonly context: Pick<PlacementContext, 'versions'>
   readonly isLost: (placed: Placed) => boolean
+  /** Whether the node is absent, and has neither left nor been forgotten or revoked. */
+  readonly isMissing: (member: MemberId) => boolean
   readonly range: () => AddressRange
 }
 

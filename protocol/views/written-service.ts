@@ -11,7 +11,8 @@ import { addressBook } from '../discovery/address-book.ts'
 import { isExternal } from '../discovery/external-address.ts'
 import { specOfAllocation } from '../placement/job/allocation-spec.ts'
 import type { Placed } from '../placement/state/placed.ts'
-import { isServing } from '../records/allocation.ts'
+import { ofSlot } from '../placement/state/placed-list.ts'
+import { isLive, isServing } from '../records/allocation.ts'
 import { folderOf } from '../records/job/job-id.ts'
 import { portInside } from '../records/job/service.ts'
 import type { PortMapping, ServiceDocument } from '../records/service-documents.ts'
@@ -58,16 +59,23 @@ function runningIn(name: string, sources: ServiceSources): Added[] {
 
 /**
  * A leader that lists itself, such as Patroni, keeps its lock when only its agent is down. No other instance would take
- * over, so its word counts for more than the state of its node.
+ * over. So a lost instance that is listed as ready stays in the service until it or its node is given up.
  */
-function isVouchedFor({ placed, isHealthy, tags }: Added, { inventory }: ServiceSources): boolean {
-  const isDeleted = inventory.written.instance(placed.body.id)?.isDeleted
-  return isHealthy && tags.includes(writtenTag) && !isDeleted
+function isLastResort({ placed, isHealthy, tags }: Added, sources: ServiceSources): boolean {
+  const { inventory } = sources
+  const { id, job, slot } = placed.body
+  if (!isHealthy || !tags.includes(writtenTag) || !sources.isMissing(placed.member)) return false
+  const isWanted =
+    slot < (inventory.job(job)?.count ?? 0) && !inventory.written.instance(id)?.isDeleted
+  const isReplacement = (other: Placed): boolean =>
+    isLive(other.body.state) && !sources.isLost(other)
+  const isSystem = inventory.job(job)?.spec.type === 'system'
+  return isWanted && (isSystem || !ofSlot(inventory.allocationsOf(job), slot).some(isReplacement))
 }
 
 export function writtenEndpoints(name: string, sources: ServiceSources): EndpointView[] {
   const routed = runningIn(name, sources).filter(
-    (added) => !sources.isLost(added.placed) || isVouchedFor(added, sources),
+    (added) => !sources.isLost(added.placed) || isLastResort(added, sources),
   )
   return routed.flatMap(({ placed, isHealthy, ports, tags }) =>
     ports.flatMap((mapping): EndpointView[] => {
@@ -137,8 +145,8 @@ export function hostsOf(name: string, sources: ServiceSources): { [name: string]
   const present = runningIn(name, sources).filter(({ placed }) => !sources.isLost(placed))
   const ofInstances = present.map(({ placed, name, isHealthy }) => {
     const { job, slot, address } = placed.body
-    const ofSlot = inventory.index(addressBook).slotAddress(job, slot, range())
-    return { name, isHealthy, address: address ?? ofSlot ?? inventory.mesh.hostOf(placed)! }
+    const slotAddress = inventory.index(addressBook).slotAddress(job, slot, range())
+    return { name, isHealthy, address: address ?? slotAddress ?? inventory.mesh.hostOf(placed)! }
   })
   const others = inventory.written
     .service(name)!

@@ -52,6 +52,14 @@ const noNames: Names = { services: [], slots: [], nodePorts: [] }
 
 type DemandOf = (subject: string) => Demand | undefined
 
+/** Returns the nodes that the record forgets or revokes. Their instances are no last resort any more. */
+function removedBy(view: ClusterView, key: string): readonly MemberId[] {
+  if (kinds.forgotten.isKindOf(key)) return kinds.forgotten.idsOf(key)
+  if (!kinds.rotation.isKindOf(key)) return []
+  const { revoked = [] } = kinds.rotation.read(view.record(key)?.body ?? null) ?? {}
+  return revoked.map(({ member }) => member)
+}
+
 export class TableReader {
   readonly #demandOf: DemandOf
   readonly #view: () => ClusterView
@@ -114,7 +122,8 @@ export class TableReader {
     const jobs = new Set([...changes.jobs, ...this.#moved])
     this.#moved = view.movedAddresses().map(({ job }) => job)
     for (const job of this.#moved) jobs.add(job)
-    await forEachInSlices([...changes.members, ...this.#away], (member) => {
+    const removed = [...changes.keys].flatMap((key) => removedBy(view, key))
+    await forEachInSlices([...changes.members, ...this.#away, ...removed], (member) => {
       for (const job of this.#readNode(view, member)) jobs.add(job)
     })
     const services = new Set([...changes.keys].flatMap((key) => serviceOfKey(key) ?? []))

@@ -3,6 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Fields } from '../../../../node/compat/kubernetes/objects/object.ts'
 import { readService } from '../../../../node/features/discovery/read-table.ts'
+import { TableReader } from '../../../../node/features/discovery/table-reader.ts'
 import { memberNamed } from '../../api/cluster.ts'
 import { askOf } from '../../api/fixture.ts'
 import { service, World, workload } from './world.ts'
@@ -72,26 +73,46 @@ test('a pod of a StatefulSet is not ready, and keeps the labels that it gets mea
     assert.equal([metadata.uid, metadata.labels.role], [uid, 'replica'])
   }))
 
+function lockHolders(world: World): string[] {
+  return readService(world.cluster.view(), 'shop/lock')!.ports[80].map(({ node }) => node.slice(-2))
+}
+
+/** Resolves with the nodes to which a Service without a selector then routes. */
+async function list(world: World, field: string, ...pods: Fields[]): Promise<string[]> {
+  const metadata = { name: 'lock' }
+  const ports = [{ port: 80 }]
+  await world.put('shop', { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports } })
+  const subsets = [{ [field]: pods.map(({ status }) => ({ ip: status.podIP })), ports }]
+  await world.ask('DELETE', `${shop}/endpoints/lock`)
+  await world.ask('POST', `${shop}/endpoints`, { metadata, subsets })
+  return lockHolders(world)
+}
+
 test('a pod that Endpoints list gets traffic while no other does, since only its agent may be down', () =>
   withLostPrimary('StatefulSet', async (world, lost) => {
     const other = (await podsOf(world)).find(({ spec }) => spec.nodeName === 'n1')!
-    const spec = { ports: [{ port: 80 }] }
-    await world.put('shop', { apiVersion: 'v1', kind: 'Service', metadata: { name: 'lock' }, spec })
-    const routed = () =>
-      readService(world.cluster.view(), 'shop/lock')!.ports[80].map(({ node }) => node.slice(-2))
-    const list = async (field: string, ...pods: Fields[]) => {
-      const addresses = pods.map(({ status }) => ({ ip: status.podIP }))
-      const subsets = [{ [field]: addresses, ports: [{ port: 80 }] }]
-      await world.ask('DELETE', `${shop}/endpoints/lock`)
-      await world.ask('POST', `${shop}/endpoints`, { metadata: { name: 'lock' }, subsets })
-      return routed()
-    }
-    assert.equal(await list('addresses', lost, other), ['n1'])
-    assert.equal(await list('notReadyAddresses', lost), [])
-    assert.equal(await list('addresses', lost), ['n2'])
-    await world.ask('DELETE', `${shop}/pods/${lost.metadata.name}`)
-    assert.equal(routed(), [])
+    assert.equal(await list(world, 'addresses', lost, other), ['n1'])
+    assert.equal(await list(world, 'notReadyAddresses', lost), [])
+    assert.equal(await list(world, 'addresses', lost), ['n2'])
   }))
+
+for (const [what, end] of Object.entries({
+  'it is deleted': (world, pod) => world.ask('DELETE', `${shop}/pods/${pod.metadata.name}`),
+  'its node is forgotten': (world) =>
+    world.cluster.request({ type: 'forget-node', member: memberNamed('n2'), copies: null }),
+  'it is scaled away': (world) =>
+    world.put('shop', workload('StatefulSet', 'db', { app: 'db' }, 0)),
+}))
+  test(`a listed pod gets no more traffic once ${what}`, () =>
+    withLostPrimary('StatefulSet', async (world, lost) => {
+      assert.equal(await list(world, 'addresses', lost), ['n2'])
+      const reader = new TableReader(() => world.cluster.view())
+      await reader.update()
+      await end(world, lost)
+      await reader.update()
+      reader.close()
+      assert.equal(reader.parts().services.find(({ name }) => name === 'shop/lock').ports[80], [])
+    }))
 
 test('a replaced pod is terminating, and can leave a Service that selects its template', () =>
   withLostPrimary('Deployment', async (world, { metadata: { name } }) => {
