@@ -63,14 +63,16 @@ function runningIn(name: string, sources: ServiceSources): Added[] {
  */
 function isLastResort({ placed, isHealthy, tags }: Added, sources: ServiceSources): boolean {
   const { inventory } = sources
-  const { id, job, slot } = placed.body
-  if (!isHealthy || !tags.includes(writtenTag) || !sources.isMissing(placed.member)) return false
-  const isWanted =
-    slot < (inventory.job(job)?.count ?? 0) && !inventory.written.instance(id)?.isDeleted
+  const { body, member } = placed
+  if (!isHealthy || !tags.includes(writtenTag) || !sources.isMissing(member)) return false
+  const job = inventory.job(body.job)
+  if (job === undefined || body.createdStamp <= job.born) return false
+  if (inventory.written.instance(body.id)?.isDeleted) return false
+  if (job.spec.type === 'system') return true
   const isReplacement = (other: Placed): boolean =>
     isLive(other.body.state) && !sources.isLost(other)
-  const isSystem = inventory.job(job)?.spec.type === 'system'
-  return isWanted && (isSystem || !ofSlot(inventory.allocationsOf(job), slot).some(isReplacement))
+  const sameSlot = ofSlot(inventory.allocationsOf(job.id), body.slot)
+  return body.slot < job.count && !sameSlot.some(isReplacement)
 }
 
 export function writtenEndpoints(name: string, sources: ServiceSources): EndpointView[] {

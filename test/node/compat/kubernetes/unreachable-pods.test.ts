@@ -31,7 +31,7 @@ function withLostPrimary(kind: string, run: (world: World, pod: Fields) => Promi
   return World.run(async (world) => {
     const { cluster } = world
     cluster.start('n2')
-    cluster.changeNode('n2', { runtimes: ['process', 'docker'] })
+    cluster.changeNode('n2', { runtimes: ['process', 'docker'], host: '192.0.2.2' })
     await world.put('shop', workload(kind, 'db', { app: 'db' }, 2))
     await world.put('shop', service('primary', { role: 'primary' }))
     await world.put('shop', service('all', { app: 'db' }))
@@ -82,9 +82,15 @@ async function list(world: World, field: string, ...pods: Fields[]): Promise<str
   const metadata = { name: 'lock' }
   const ports = [{ port: 80 }]
   await world.put('shop', { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports } })
-  const subsets = [{ [field]: pods.map(({ status }) => ({ ip: status.podIP })), ports }]
+  // The pods of a DaemonSet show the address of their node, so they need a reference.
+  const addresses = pods.map(({ metadata: { name, ownerReferences }, status }) => ({
+    ip: status.podIP,
+    targetRef: ownerReferences[0].kind === 'DaemonSet' ? { kind: 'Pod', name } : undefined,
+  }))
+  const subsets = [{ [field]: addresses, ports }]
   await world.ask('DELETE', `${shop}/endpoints/lock`)
-  await world.ask('POST', `${shop}/endpoints`, { metadata, subsets })
+  const { status, json } = await world.ask('POST', `${shop}/endpoints`, { metadata, subsets })
+  assert.is(status, 201, json.message)
   return lockHolders(world)
 }
 
@@ -96,10 +102,26 @@ test('a pod that Endpoints list gets traffic while no other does, since only its
     assert.equal(await list(world, 'addresses', lost), ['n2'])
   }))
 
+test('a listed pod of a DaemonSet gets traffic, although those of other nodes run', () =>
+  withLostPrimary('DaemonSet', async (world, lost) => {
+    assert.equal(await list(world, 'addresses', lost), ['n2'])
+  }))
+
 for (const [what, end] of Object.entries({
   'it is deleted': (world, pod) => world.ask('DELETE', `${shop}/pods/${pod.metadata.name}`),
   'its node is forgotten': (world) =>
     world.cluster.request({ type: 'forget-node', member: memberNamed('n2'), copies: null }),
+  'its node is revoked': (world) => {
+    const revoked = [{ member: memberNamed('n2'), name: 'n2' }]
+    const rotation = { number: 1, key: 'k', graceUntil: 0, revoked }
+    world.cluster.apply({ type: 'rotate-key', rotation, isLocking: false, copies: null })
+  },
+  'its StatefulSet is created again': async (world) => {
+    await world.ask('DELETE', '/apis/apps/v1/namespaces/shop/statefulsets/db')
+    const again = workload('StatefulSet', 'db', { app: 'db' }, 2)
+    again.spec.template.spec.nodeSelector = { disk: 'none' }
+    await world.put('shop', again)
+  },
   'it is scaled away': (world) =>
     world.put('shop', workload('StatefulSet', 'db', { app: 'db' }, 0)),
 }))
