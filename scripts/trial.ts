@@ -82,7 +82,7 @@ pods: kubectl runs the guestbook, a shop, and pods with each kind of volume, pro
 kubectl: a real kubectl works with five agents and a Docker engine, and goes on when its agent is killed. It needs
   root, and takes the program that $KUBECTL names, or the one on the PATH. $ONLY selects stories by a pattern.
 rbac: kubectl and helm try roles, bindings and service accounts, also from within a pod. It needs root, docker, a
-  kubectl of 1.28 or later that is linked statically ($KUBECTL), and helm ($HELM).
+  kubectl of 1.28 or later ($KUBECTL), and helm ($HELM).
 operator: two pods of an operator on controller-runtime go through 20 faults from $SEED (1), on three machines with the
   mesh on. After each it must converge, and its informer caches must equal a new list. It needs root,
   docker, nft, WireGuard, curl, openssl and Go. $ONLY selects faults by a pattern, as in "pause|partition".

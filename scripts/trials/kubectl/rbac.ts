@@ -17,10 +17,14 @@ export async function tryRbac(): Promise<boolean> {
   return process.exitCode === 0
 }
 
+/** The image also gets this machine's loader and libc, because some builds of kubectl need them. */
 async function makeClientImage({ docker }: EngineBed): Promise<void> {
   const path = execFileSync('which', [kubectl], { encoding: 'utf8' }).trim()
   const made = await docker.createContainer({ Image: 'app:1' })
   execFileSync('docker', ['cp', realpathSync(path), `${made.id}:/bin/kubectl`])
+  const libraries = execFileSync('ldd', ['/bin/sh'], { encoding: 'utf8' }).match(/\/\S+/g)!
+  const archive = execFileSync('tar', ['-ch', ...libraries], { stdio: 'pipe', maxBuffer: 2 ** 26 })
+  await made.putArchive(archive, { path: '/' })
   await made.commit({ repo: 'kubectl', tag: '1' })
   await made.remove()
 }
