@@ -5,8 +5,8 @@ import { root } from '../../cluster/checkout.ts'
 import { writeSingleFile } from '../../release/packages.ts'
 import { files, inDirectory, shell } from '../install/bed.ts'
 
-/** This is the last commit before there were packages. It has no unit, and cannot replace itself. */
-const before = process.env.BEFORE ?? '5abba2ad'
+/** The oldest release that works beside this one. The trial runs it without a package. */
+const before = process.env.BEFORE ?? '5cfa0ea0'
 
 export const home = join(files, 'upgrade')
 

@@ -60,7 +60,7 @@ async function toThisVersion(bed: UpgradeBed): Promise<void> {
     const script = `sh 1.0.0/install.sh --no-start --format ${format} ${settingsOf(machine)}
       systemctl daemon-reload && systemctl stop 'before-*' && systemctl start starling`
     bed.on(machine, script)
-    // The earlier commit does not know the record of a join token.
+    // The earlier commit must accept a record that this one writes.
     bed.on(machine, 'starling join-command')
     await bed.agree(machines.map((each) => (each <= machine ? '1.0.0' : '0.1.0')))
   }
