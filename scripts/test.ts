@@ -5,9 +5,10 @@
  */
 
 import { spawnSync } from 'node:child_process'
-import { globSync, mkdtempSync, rmSync } from 'node:fs'
+import { globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { hasCommit, installDependencies } from './cluster/earlier-commit.ts'
 import { enterSealedNetwork, isSealed } from './testbed/sealed.ts'
 import { inOrder, isReal, isShared, nextFile } from './testing/plan.ts'
 import { retried } from './testing/retries.ts'
@@ -77,6 +78,10 @@ if (!isSealed() && files.includes('test/scripts/linearizable.test.ts'))
     cwd: 'scripts/trials/linearizable/checker',
     stdio: ['ignore', 'ignore', 'inherit'],
   })
+// The upgrade tests run each release with its own dependencies.
+if (!isSealed() && files.some((file) => file.startsWith('test/e2e/upgrade/')))
+  for (const release of readdirSync('test/compatibility/releases').filter(hasCommit))
+    installDependencies(release)
 enterSealedNetwork()
 // Commands in tests must not use the developer's contexts, or fill the cache in the home directory.
 const config = mkdtempSync(join(tmpdir(), 'starling-config-'))

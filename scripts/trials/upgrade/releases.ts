@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from '../../cluster/checkout.ts'
+import { buildCommit } from '../../cluster/earlier-commit.ts'
 import { writeSingleFile } from '../../release/packages.ts'
 import { files, inDirectory, shell } from '../install/bed.ts'
 
@@ -36,8 +37,8 @@ export async function makeReleases(): Promise<void> {
   const release = `node scripts/release.ts --maintainer 'Trial <trial@example.com>' --arch x64`
   shell(`rm -rf ${home} && ${release} --snapshot 1.0.0 --format run,deb --out ${home}/1.0.0`)
   await inDirectory((directory) => {
-    shell(`git archive ${before} | tar -x -C ${directory}`)
-    build(directory, `${home}/before`, '0.1.0')
+    buildCommit(before, directory)
+    replaceProgram(directory, `${home}/before`, '0.1.0')
   })
   await inDirectory(makeNext)
 }
@@ -50,17 +51,17 @@ function makeNext(directory: string): void {
     writeFileSync(join(directory, file), source.replace(text, text + added))
   }
   const [tree, out] = [join(directory, 'tree'), `${home}/1.1.0`]
-  build(directory, tree, '1.1.0')
+  shell(`ln -s ${root}/node_modules . && node scripts/build.mjs`, directory)
+  replaceProgram(directory, tree, '1.1.0')
   shell(`mkdir ${out}`)
   const target = { tree, work: directory, stem: `${out}/starling-1.1.0-linux-x64` }
   writeSingleFile({ ...target, version: '1.1.0', arch: 'x64', maintainer: '', time: new Date() })
   shell('sha256sum *.run >SHA256SUMS', out)
 }
 
-/** Builds the sources, and puts them into the files of this checkout's release. */
-function build(sources: string, tree: string, version: string): void {
+/** Puts the built sources into the files of this checkout's release. */
+function replaceProgram(sources: string, tree: string, version: string): void {
   const script = `
-    ln -s ${root}/node_modules . && node scripts/build.mjs
     sh ${home}/1.0.0/*.run --unpack ${tree}
     rm -r ${tree}/dist && mv dist ${tree}/
     echo '{ "version": "${version}", "type": "module" }' >${tree}/dist/package.json`
