@@ -78,7 +78,7 @@ const timetables = 'protocol/placement/timetable/'
 
 tidy('sim → protocol ← node', () => {
   const allowed: { [top: string]: RegExp } = {
-    protocol: /^(protocol\/|cborg$)/,
+    protocol: /^protocol\//,
     node: /^(node\/|protocol\/|[^.])/,
     sim: /^(sim\/|protocol\/|node:|yaml$|p-queue$)/,
   }
@@ -375,7 +375,7 @@ function circles(imports: ReadonlyMap<string, ReadonlySet<string>>): string[] {
   const left = new Map(imports)
   const targetsOf = (directory: string) =>
     [...left.get(directory)!].filter((each) => left.has(each))
-  for (let size = -1; size !== left.size; ) {
+  for (let size = -1; size !== left.size;) {
     size = left.size
     for (const directory of left.keys()) {
       const isImported = [...left.values()].some((targets) => targets.has(directory))

@@ -4,7 +4,6 @@
  * Decision: this is our own code, and a test compares it with cborg. That library makes a token for each item and a new
  * string for each key. It also drops a byte order mark at the start of a text, which breaks the signature over it.
  */
-import { decode } from 'cborg'
 import { limits } from './limits.ts'
 import { objectsPerByteString } from './memory.ts'
 import type { Value } from './value.ts'
@@ -103,13 +102,14 @@ class Reader {
     return number
   }
 
-  /** Fractions are rare, and the library reads them. */
   #simple(low: number): Value {
     const simple = simpleValues[low - firstSimpleValue]
     if (simple !== undefined) return simple
     const size = low - firstSize
     if (size < 1 || size >= leastOfSize.length) refuse('no value')
-    const number: number = decode(this.#bytes.subarray(this.#take(1 << size) - 1, this.#at))
+    const view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset + this.#take(1 << size))
+    const number =
+      size === 1 ? view.getFloat16(0) : size === 2 ? view.getFloat32(0) : view.getFloat64(0)
     return Number.isFinite(number) ? number : refuse('no finite number')
   }
 

@@ -1,12 +1,11 @@
 /**
  * Writes the canonical bytes of a value, by the rules that are in bytes.ts.
  *
- * Decision: this is our own code, although cborg writes the same bytes, and a test compares the two. Each record is
+ * Decision: this is our own code, and a test compares it with cborg. Each record is
  * encoded five times on its way through an agent: to be signed, for the disk, for its first copy, and for all others.
  * With cborg that took a fifth of the processor time of an agent that accepts jobs, and more than half of what the
  * garbage collector had to clean up, because cborg makes an object for each key.
  */
-import { encode } from 'cborg'
 import { compareText } from './id.ts'
 import { invariant } from './invariant.ts'
 import type { Value } from './value.ts'
@@ -19,10 +18,12 @@ const types = {
   text: 0x60,
   list: 0x80,
   map: 0xa0,
+  simple: 0xe0,
 } as const
 const simple = { false: 0xf4, true: 0xf5, null: 0xf6 } as const
 
 const utf8 = new TextEncoder()
+const fraction = new DataView(new ArrayBuffer(8))
 /** It grows with the largest value, which is a message of at most `limits.messageBytes`. */
 let buffer = new Uint8Array(64 * 1024)
 let used = 0
@@ -56,7 +57,19 @@ function writeFraction(value: number): void {
     Number.isFinite(value),
     () => `${value} has no canonical form, so it cannot be sent or stored`,
   )
-  append(encode(value))
+  const size = isHalf(value) ? 1 : Math.fround(value) === value ? 2 : 3
+  if (size === 1) fraction.setFloat16(0, value)
+  else if (size === 2) fraction.setFloat32(0, value)
+  else fraction.setFloat64(0, value)
+  writeByte(types.simple | (24 + size))
+  append(new Uint8Array(fraction.buffer, 0, 1 << size))
+}
+
+/** Of the subnormal 16-bit floats, only powers of two take 16 bits. Stored signatures depend on this rule. */
+function isHalf(value: number): boolean {
+  if (Math.f16round(value) !== value) return false
+  const steps = Math.abs(value) * 2 ** 24
+  return steps >= 2 ** 10 || (steps & (steps - 1)) === 0
 }
 
 function writeMap(map: { readonly [key: string]: Value }): void {

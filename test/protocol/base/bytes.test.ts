@@ -1,5 +1,5 @@
 import { decode, encode } from 'cborg'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import {
@@ -39,29 +39,29 @@ function reversed(value: Value): Value {
   return Object.fromEntries(entries.reverse().map(([key, each]) => [key, reversed(each)]))
 }
 
-test('what was encoded decodes to the same value', () => {
-  fc.assert(
+test('what was encoded decodes to the same value', async () => {
+  await fc.assert(
     fc.property(tree, (value) => {
       assert.equal(decodeCanonical(encodeCanonical(value)), value)
     }),
   )
 })
 
-test('the same value gives the same bytes, whatever the order of its keys', () => {
-  fc.assert(
+test('the same value gives the same bytes, whatever the order of its keys', async () => {
+  await fc.assert(
     fc.property(tree, (value) => {
       assert.equal(encodeCanonical(reversed(value)), encodeCanonical(value))
     }),
   )
 })
 
-test('the bytes are those that a library writes', () => {
+test('the bytes are those that a library writes', async () => {
   const any = fc.oneof(
     tree,
     fc.string({ unit: 'binary' }),
     fc.dictionary(fc.string({ unit: 'binary' }), tree),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(any, (value) => {
       assert.equal([...encodeCanonical(value)], [...encode(value)])
     }),
@@ -72,13 +72,24 @@ test('the bytes are those that a library writes', () => {
       assert.equal([...encodeCanonical(each)], [...encode(each)])
 })
 
-test('the length is known without encoding', () => {
+test('tiny fractions keep the bytes that released agents signed', () => {
+  const signed = [
+    [2 ** -24, 'f90001'],
+    [3 * 2 ** -24, 'fa34400000'],
+    [-1023 * 2 ** -24, 'fab87fc000'],
+    [1025 * 2 ** -24, 'f90401'],
+  ]
+  for (const [value, hex] of signed)
+    assert.is(Buffer.from(encodeCanonical(value)).toString('hex'), hex)
+})
+
+test('the length is known without encoding', async () => {
   const any = fc.oneof(
     tree,
     fc.string({ unit: 'binary' }),
     fc.string({ unit: 'binary', minLength: 30 }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(any, (value) => {
       assert.is(canonicalLength(value), encodeCanonical(value).length)
     }),
@@ -89,15 +100,15 @@ test('the length is known without encoding', () => {
     assert.is(canonicalLength(n), encodeCanonical(n).length)
 })
 
-test('random bytes never throw, and neither does a value with some bytes changed', () => {
-  fc.assert(
+test('random bytes never throw, and neither does a value with some bytes changed', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
       decodeCanonical(bytes)
     }),
     { numRuns: 2000 },
   )
   const change = fc.array(fc.tuple(fc.nat(200), fc.nat(255)), { minLength: 1, maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(tree, change, (value, changes) => {
       const bytes = encodeCanonical(value).slice()
       for (const [at, byte] of changes) bytes[at % bytes.length] = byte
@@ -123,7 +134,7 @@ function decodedByLibrary(bytes: Uint8Array): Value | undefined {
   }
 }
 
-test('bytes are read or refused as a library does it', () => {
+test('bytes are read or refused as a library does it', async () => {
   const changes = fc.array(fc.tuple(fc.nat(200), fc.nat(255)), { maxLength: 2 })
   const changed = fc.tuple(tree, changes).map(([value, changes]) => {
     const bytes = encodeCanonical(value)
@@ -133,7 +144,7 @@ test('bytes are read or refused as a library does it', () => {
   const isReadAlike = (bytes: Uint8Array) =>
     assert.equal(decodeCanonical(bytes), decodedByLibrary(bytes), hexOf(bytes))
   const hasNoMark = (bytes: Uint8Array) => !hexOf(bytes).includes('efbbbf')
-  fc.assert(fc.property(changed.filter(hasNoMark), isReadAlike), { seed: 1, numRuns: 1000 })
+  await fc.assert(fc.property(changed.filter(hasNoMark), isReadAlike), { seed: 1, numRuns: 1000 })
   const tails = ['', '00', '17', '18', '00ff', '0100', '7c00', '0000ffff', '00010000', '7f800000']
   const long = ['00000000ffffffff', '001ffffffffffffe', '001fffffffffffff', '0020000000000000']
   for (let first = 0; first < 256; first++)
