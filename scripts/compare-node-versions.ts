@@ -1,6 +1,6 @@
 /**
- * `node scripts/compare-node-versions.ts 22`: checks that the simulator gives the same traces with another version of
- * Node.js. That version is installed as a package into a temporary directory. If this is not possible, the check is
+ * `node scripts/compare-node-versions.ts 26.0.0`: checks that the simulator gives the same traces with another version
+ * of Node.js. That version is installed as a package into a temporary directory. If this is not possible, the check is
  * skipped.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url'
 
 const main = fileURLToPath(new URL('../sim/main.ts', import.meta.url))
 const args = ['--no-warnings', main, 'sim', '--seed', '1', '--seeds', '3', '--members', '20']
-const version = process.argv[2] ?? '22'
+const version = process.argv[2] ?? '26.0.0'
 const directory = mkdtempSync(join(tmpdir(), 'starling-node-'))
 
 try {

@@ -1,6 +1,6 @@
 /**
  * Sets up what is missing, before `npm start` and `npm test`: plain JavaScript, since the Node.js that the
- * machine has may be too old for the rest. The dependencies bring a Node 24 of their own where there is one
+ * machine has may be too old for the rest. The dependencies bring a Node.js of their own where there is one
  * for the platform, and npm puts it first on the path of the scripts that come after this one.
  *
  * `--agent` refuses a machine on which no agent can run, `--test` also gets the tools of tests, and `--package` also
@@ -9,7 +9,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 
-const least = [22, 18]
+const leastMajor = 26
 const needsLinux =
   'Starling agents need Linux: use a Linux machine, or the container image starling:VERSION, which ' +
   'scripts/release.ts builds (see docs/operations/install.md).'
@@ -61,10 +61,13 @@ function install() {
 
 function checkNode() {
   const asked = spawnSync('node', ['--version'], { encoding: 'utf8', env })
-  const [major, minor] = (asked.stdout ?? '').replace('v', '').split('.').map(Number)
-  if (major > least[0] || (major === least[0] && minor >= least[1])) return
+  // The loader exits with 127, and names the library that is missing.
+  if (asked.status === 127)
+    fail(`Node.js needs libstdc++ and libatomic (libatomic1 on Debian): ${asked.stderr.trim()}`)
+  const version = (asked.stdout ?? 'none').trim()
+  if (Number.parseInt(version.slice(1), 10) >= leastMajor) return
   fail(
-    `Starling needs Node.js ${least.join('.')} or newer; here is ${(asked.stdout ?? 'none').trim()}, ` +
+    `Starling needs Node.js ${leastMajor} or newer; here is ${version}, ` +
       'and the dependencies bring none for this platform',
   )
 }
@@ -88,6 +91,7 @@ if (process.argv.includes('--test')) installTestTools()
 if (!isInstalled()) {
   process.stderr.write('setting up: installing the dependencies (once, about a minute)\n')
   install()
+  checkNode()
   if (!isInstalled()) install()
 }
 checkNode()

@@ -31,7 +31,7 @@ export function readFileUpTo(file: string, bytesMax: number): Buffer {
     if (found.size > bytesMax) throw new TooLarge(bytesMax)
     // V8 counts a large buffer as used even if it stays empty, and a few of them cause a full garbage collection.
     let buffer = Buffer.allocUnsafe(found.size + 1)
-    for (let length = 0; length <= bytesMax; ) {
+    for (let length = 0; length <= bytesMax;) {
       if (length === buffer.length)
         buffer = Buffer.concat([buffer], Math.min(2 * length + growthBytes, bytesMax + 1))
       const read = readSync(descriptor, buffer, length, buffer.length - length, null)

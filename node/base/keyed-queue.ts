@@ -5,10 +5,12 @@ export class KeyedQueue {
   readonly #queues = new Map<string, PQueue>()
 
   add<T>(key: string, work: () => Promise<T>): Promise<T> {
-    const queue =
-      this.#queues.get(key) ??
-      new PQueue({ concurrency: 1 }).once('idle', () => this.#queues.delete(key))
-    this.#queues.set(key, queue)
-    return queue.add(work)
+    return this.#queues.getOrInsertComputed(key, () => this.#newQueue(key)).add(work)
+  }
+
+  #newQueue(key: string): PQueue {
+    const queue = new PQueue({ concurrency: 1 })
+    queue.addEventListener('idle', () => this.#queues.delete(key), { once: true })
+    return queue
   }
 }

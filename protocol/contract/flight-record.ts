@@ -166,7 +166,7 @@ export function readFrame(bytes: Uint8Array): ReadFrame {
 
 /** All frames up to the first that is torn or broken. */
 export function* readFrames(bytes: Uint8Array): Iterable<Frame> {
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const read = readFrame(bytes.subarray(at))
     if (!('frame' in read)) return
     yield read.frame

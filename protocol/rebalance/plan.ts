@@ -33,7 +33,7 @@ export function planRebalance(
   const repair = new Repair(layout, only)
   const levelling = new Levelling(layout, options.tolerance)
   // A move for the load may make the room that a job has lacked.
-  for (let planned = -1; planned < layout.changes; ) {
+  for (let planned = -1; planned < layout.changes;) {
     planned = layout.changes
     if (only.some((aim) => aim !== 'load'))
       for (const [service, slots] of services) repair.plan(service, slots)

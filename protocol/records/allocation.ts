@@ -49,12 +49,7 @@ import { volumeIdLength } from './volume.ts'
 import { type LeaseVoters, leaseVotersSchema } from './voters.ts'
 
 export type AllocationState =
-  | 'pending'
-  | 'starting'
-  | 'running'
-  | 'stopping'
-  | 'complete'
-  | 'failed'
+  'pending' | 'starting' | 'running' | 'stopping' | 'complete' | 'failed'
 export type TaskState = 'pending' | 'starting' | 'running' | 'backing-off' | 'exited'
 
 export interface TaskStatus {

@@ -17,7 +17,7 @@ import { architectures, archive, run, type Target } from './target.ts'
 
 /** These have the libraries of Node.js, and the programs that the agent starts. */
 const included =
-  'libstdc++6 dash bash coreutils mawk tar gzip xz-utils bzip2 mount util-linux iproute2 nftables conntrack'
+  'libstdc++6 libatomic1 dash bash coreutils mawk tar gzip xz-utils bzip2 mount util-linux iproute2 nftables conntrack'
 const unneeded = [
   'dev',
   'var/cache',

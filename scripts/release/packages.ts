@@ -31,13 +31,18 @@ export function writeSingleFile({ tree, work, time, version, stem }: Target): vo
 /** Node.js needs what is in `depends`. Without the others the agent runs, but lacks some features. */
 const relations = {
   deb: {
-    depends: ['libc6 (>= 2.28)', 'libstdc++6', 'libgcc-s1'],
+    depends: ['libc6 (>= 2.28)', 'libstdc++6', 'libgcc-s1', 'libatomic1'],
     recommends: ['conntrack', 'iproute2', 'nftables'],
     // Debian's package recommends a kernel, so it is not installed unasked.
     suggests: ['wireguard-tools'],
   },
   rpm: {
-    depends: ['/bin/sh', 'libc.so.6(GLIBC_2.28)(64bit)', 'libstdc++.so.6()(64bit)'],
+    depends: [
+      '/bin/sh',
+      'libc.so.6(GLIBC_2.28)(64bit)',
+      'libstdc++.so.6()(64bit)',
+      'libatomic.so.1()(64bit)',
+    ],
     recommends: ['iproute', 'nftables', 'tar', 'util-linux', 'wireguard-tools'],
   },
 }

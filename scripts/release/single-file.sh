@@ -10,6 +10,11 @@ unpack() {
   draft=$(mktemp -d "$1.XXXXXX")
   trap 'rm -rf "$draft"' EXIT
   tail -n '+@FIRST_LINE@' "$0" | tar -xzpof - -C "$draft"
+  # The loader exits with 127, and names the library that is missing.
+  refusal=$("$draft/bin/node" --version 2>&1) || [ $? != 127 ] || {
+    echo "Starling needs glibc, libstdc++ and libatomic (libatomic1 on Debian): $refusal" >&2
+    exit 1
+  }
   mv -T "$draft" "$1" 2>/dev/null || [ -d "$1" ]
   rm -rf "$draft"
 }

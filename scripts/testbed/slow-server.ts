@@ -8,7 +8,7 @@ const [port = 0, size = 0, rate = 1] = process.argv.slice(2).map(Number)
 createServer(async (_request, response) => {
   response.writeHead(200, { 'content-length': size })
   const begunAt = performance.now()
-  for (let sent = 0; sent < size && !response.destroyed; ) {
+  for (let sent = 0; sent < size && !response.destroyed;) {
     const part = partOf(sent, size)
     response.write(part)
     sent += part.length

@@ -32,7 +32,7 @@ export function mixedTasks(
   const capacity = members.reduce((sum, { cpu }) => sum + cpu, 0)
   const median = capacity / members.length / tasksPerMachine / meanOverMedian
   const tasks: Demand[] = []
-  for (let asked = 0; asked < ratio * capacity; ) {
+  for (let asked = 0; asked < ratio * capacity;) {
     const z = normal(random)
     const other = (z + Math.sqrt(3) * normal(random)) / 2
     const cpu = sized(median * Math.exp(z))

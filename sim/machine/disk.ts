@@ -79,7 +79,7 @@ export class Disk {
   settle(nowUs: number): boolean {
     if (this.isFull) this.#retryAtUs = nowUs + reopenUs
     const fails = this.isFull || nowUs < this.#retryAtUs
-    for (let first = this.#batches[0]; first !== undefined && first.endUs <= nowUs; ) {
+    for (let first = this.#batches[0]; first !== undefined && first.endUs <= nowUs;) {
       this.#batches.shift()
       this.#isFailing = fails
       if (!fails) this.#commit(first.writes)

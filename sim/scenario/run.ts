@@ -216,7 +216,7 @@ export class Run {
     const everyUs = isBoot && this.simulator.machines.length <= 1000 ? sampleUs : checkUs
     const isCold = isBoot && this.scenario.start === 'cold'
     const startedUs = isCold ? durationUs(this.scenario.durations.bootSpread) : 0
-    for (let rounds = 0; ; ) {
+    for (let rounds = 0; ;) {
       const mayRest = this.simulator.nowUs > startedUs && this.workload.frameworks.isAtRest
       if (this.phase === 'liveness' && rounds++ % tidyRounds === 0) this.workload.tidyUp()
       // A task may have taken a machine down, which can have the only copy of a write until it is back.

@@ -168,7 +168,7 @@ export class LadderQueue {
     this.#takeInFar()
     const place = this.#current % ringLength
     let filled = this.#filled[place]!
-    for (let chunk = this.#head[place]!; chunk !== none; ) {
+    for (let chunk = this.#head[place]!; chunk !== none;) {
       this.#active.add(this.#events, chunk * chunkEvents * stride, filled)
       this.#inRing -= filled
       filled = chunkEvents

@@ -30,7 +30,7 @@ export function inflate<D extends Demand>(
   const asked = tasks.reduce((sum, task) => sum + gpuMilliOf(task), 0)
   invariant(asked > 0, 'no task of the trace asks for a GPU, so no number of them fills the GPUs')
   const all = asked <= upToMilli ? [...tasks] : []
-  for (let demand = asked <= upToMilli ? asked : 0; demand < upToMilli; ) {
+  for (let demand = asked <= upToMilli ? asked : 0; demand < upToMilli;) {
     const task = random.pick(tasks)!
     all.push(task)
     demand += gpuMilliOf(task)

@@ -17,7 +17,7 @@ export function* arrivalTimes(
   const lastUs = shape.until === undefined ? endUs : Math.min(endUs, durationUs(shape.until))
   const periodUs = shape.period === undefined ? undefined : durationUs(shape.period)
   const lowPpm = sharePpm(shape.low)
-  for (let atUs = durationUs(shape.at); ; ) {
+  for (let atUs = durationUs(shape.at); ;) {
     atUs += exponential(random, meanUs)
     if (atUs >= lastUs) return
     if (periodUs === undefined || random.chance(dayCurvePpm(atUs, periodUs, lowPpm), 1_000_000))

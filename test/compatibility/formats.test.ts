@@ -59,8 +59,8 @@ for (const release of releases) {
       )
     })
 
-  formats(`every field of the records and messages of ${release} is still read`, () => {
-    const breaks = breaksBetween(before, now)
+  formats(`every field of the records and messages of ${release} is still read`, async () => {
+    const breaks = (await breaksBetween(before, now))
       .filter(({ path }) => !isRefused(release, /^messages ([\w-]+)/.exec(path)?.[1] ?? ''))
       .filter(({ path }) => !isRenamed(release, path))
       .map(({ path, change }) => `${path} ${change}`)

@@ -69,14 +69,14 @@ const changes: [before: Fields, now: Fields, input: string, output: string][] = 
   [{ a: kinds('x', 'y') }, { a: kinds('x') }, 'it.a(kind=y) is gone', 'it.a(kind=y) is gone'],
 ]
 
-rules('an input may only take more, and an output may only say more', () => {
+rules('an input may only take more, and an output may only say more', async () => {
   for (const [i, [before, now, input, output]] of changes.entries()) {
-    const breaks = (['input', 'output'] as const).map((flow) =>
-      breaksBetween(surfaceOf(flow, before), surfaceOf(flow, now))
+    const breaks = (['input', 'output'] as const).map(async (flow) =>
+      (await breaksBetween(surfaceOf(flow, before), surfaceOf(flow, now)))
         .map(({ path, change }) => `${path} ${change}`)
         .join('\n'),
     )
-    assert.equal(breaks, [input, output], `change ${i}`)
+    assert.equal(await Promise.all(breaks), [input, output], `change ${i}`)
   }
 })
 

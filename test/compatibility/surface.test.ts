@@ -57,9 +57,9 @@ surface('releases are recorded', () => {
 
 for (const directory of recorded) {
   const release = basename(dirname(directory))
-  surface(`all that ${release} offered to programs is still there`, () => {
+  surface(`all that ${release} offered to programs is still there`, async () => {
     const lineOf = ({ path, change }: Break) => `${path} ${change}`
-    const breaks = breaksBetween(readSurface(directory), now.surface)
+    const breaks = (await breaksBetween(readSurface(directory), now.surface))
       .map(lineOf)
       .filter((line) => !superseded[release]?.some((pattern) => pattern.test(line)))
     assert.ok(breaks.length === 0, report(release, breaks))

@@ -40,7 +40,7 @@ async function statusesAtAll(send: (at: LocalAgent) => Promise<{ status: number 
 /** Each agent's client repeats its attempt until so many have succeeded. */
 async function incrementAtAll(times: number, attempt: (at: LocalAgent) => Promise<number>) {
   const client = async (at: LocalAgent) => {
-    for (let done = 0; done < times; ) {
+    for (let done = 0; done < times;) {
       const status = await attempt(at)
       if (status === 200) done++
       else assert.is(status, 409)

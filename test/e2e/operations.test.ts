@@ -74,7 +74,7 @@ async function leastHealthy(job: string, act: () => Promise<unknown>): Promise<n
   let isOver = false
   let least = Number.POSITIVE_INFINITY
   const watch = async () => {
-    for (let before = await servedSlots(job); !isOver; ) {
+    for (let before = await servedSlots(job); !isOver;) {
       await pause(watchEveryMs)
       const now = await servedSlots(job)
       least = Math.min(least, new Set([...before, ...now]).size)

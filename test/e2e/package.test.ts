@@ -180,7 +180,7 @@ testPackage('with a Node.js that is too old it takes its own, or says so in one 
   const withOld = { PATH: `${oldNode}:/usr/bin:/bin` }
   const { status, stderr } = installed.run([starling, 'version'], withOld)
   assert.is(status, 1)
-  assert.is(stderr, 'starling: Node.js 22.18 or newer is needed; here is v20.20.2\n')
+  assert.is(stderr, 'starling: Node.js 26 or newer is needed; here is v20.20.2\n')
   symlinkSync(process.execPath, join(modules, '.bin/node'))
   assert.is(installed.said(['--version'], withOld), `${version}\n`)
 })

@@ -5,10 +5,10 @@ import { SortedKeys } from '../../protocol/base/sorted-keys.ts'
 
 const test = suite('sorted keys')
 
-test('a list equals the sorted keys with the prefix, and never changes', () => {
+test('a list equals the sorted keys with the prefix, and never changes', async () => {
   const key = fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 3 })
   const steps = fc.array(fc.tuple(fc.constantFrom('add', 'delete', 'list'), key), { size: 'large' })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const source = new Set<string>()
       const sorted = new SortedKeys(source)

@@ -123,7 +123,7 @@ fuzz('it finds a crash, a hang, and a changed prototype', async () => {
   }
   const spin = () => {
     const used = ({ user, system } = process.threadCpuUsage()) => user + system
-    for (const start = used(); used() - start < 105_000; );
+    for (const start = used(); used() - start < 105_000;);
   }
   assert.equal(await findsIn((text) => /"b":(\d)/.exec(text)![1], 200), new Set(['crash']))
   assert.equal(await findsIn(spin, 1), new Set(['hang']))

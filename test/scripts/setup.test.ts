@@ -24,14 +24,18 @@ function write(path: string, content: string | object): void {
   writeFileSync(join(project, path), text, { mode: 0o755 })
 }
 
-function setUp(): string {
+function runSetup() {
   const env = {
     ...process.env,
     npm_config_offline: 'true',
     npm_config_cache: join(project, 'cache'),
   }
   const options = { cwd: project, env, encoding: 'utf8' } as const
-  const { status, stderr } = spawnSync(process.execPath, [join(root, 'scripts/setup.mjs')], options)
+  return spawnSync(process.execPath, [join(root, 'scripts/setup.mjs')], options)
+}
+
+function setUp(): string {
+  const { status, stderr } = runSetup()
   assert.is(status, 0, stderr)
   return stderr
 }
@@ -58,6 +62,13 @@ test("installs the native packages that npm leaves out under the machine's old N
   assert.match(setUp(), 'installing')
   assert.ok(existsSync(join(project, 'node_modules/binding')))
   assert.is(setUp(), '')
+})
+
+test('names the library that the Node.js of the dependencies lacks', () => {
+  write('node_modules/runtime/node', '#!/bin/sh\necho libatomic.so.1: not found >&2\nexit 127\n')
+  const { status, stderr } = runSetup()
+  assert.is(status, 1)
+  assert.match(stderr, /^Node.js needs .*libatomic1.*: libatomic.so.1: not found\n$/)
 })
 
 test.run()

@@ -7,7 +7,7 @@
  */
 import { createHash, randomInt } from 'node:crypto'
 import type { Readable } from 'node:stream'
-import type { Headers } from 'tar-stream'
+import type { Headers } from './tar.ts'
 
 type Numbers = Pick<Headers, 'devmajor' | 'devminor'>
 

@@ -1,9 +1,10 @@
 /** Reads a tar archive entry by entry, and says where in a copy each of them belongs. */
-import type { Readable, Writable } from 'node:stream'
+import { Readable, type Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { extract, type Headers } from 'tar-stream'
+import { extract, type Header } from 'tar-stream'
 import { partsOf } from './entry-name.ts'
 import { FilesFailure } from './failure.ts'
+import type { Headers } from './tar.ts'
 
 /** The rights that a copy keeps. Without the others nobody runs a program with the rights of who has copied it. */
 export const keptRights = 0o1777
@@ -22,7 +23,11 @@ export async function parseEntries(
 ): Promise<void> {
   const parser = extract()
   let visited: Promise<void> | undefined
-  parser.on('entry', (header, content, next) => {
+  parser.on('entry', (header, source, next) => {
+    // The library never ends the content of a directory whose header has a size.
+    const parts = header.type === 'directory' ? [] : source
+    // An error of the content is also one of the parser, so `feed` reports it.
+    const content = Readable.from(parts, { objectMode: false }).on('error', () => undefined)
     visited = isReadable(header) ? visit(header, content) : Promise.reject(unreadable(header))
     visited.then(() => {
       content.resume()
@@ -30,7 +35,7 @@ export async function parseEntries(
     }, next)
   })
   try {
-    await feed(parser)
+    await feed(parser as unknown as Writable)
   } finally {
     // It still tidies up if the archive has broken off.
     await visited?.catch(() => undefined)
@@ -38,11 +43,11 @@ export async function parseEntries(
 }
 
 /** GNU tar writes files with holes in forms of its own. */
-function isReadable({ type, pax }: Headers & { pax?: object }): boolean {
+function isReadable({ type, pax }: Header): boolean {
   return !!type && !Object.keys(pax ?? {}).some((name) => name.startsWith('GNU.sparse'))
 }
 
-function unreadable({ name }: Headers): FilesFailure {
+function unreadable({ name }: Header): FilesFailure {
   const message = `the archive has ${name} in a format that is not supported; create it without --sparse`
   return new FilesFailure('copy-impossible', message)
 }

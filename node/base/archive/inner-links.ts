@@ -6,8 +6,8 @@
  * they stay inside, as a task may have several archives in one directory, and another one could bring another link.
  */
 import { lstatSync } from 'node:fs'
-import type { Headers } from 'tar-stream'
 import { FilesFailure } from './failure.ts'
+import type { Headers } from './tar.ts'
 
 /** The system takes no longer paths. */
 const pathMax = 4096
@@ -43,7 +43,7 @@ export class InnerLinks {
   check(root: string): void {
     const known = new Set<string>()
     for (const [path, link] of this.#left)
-      for (let end = 0; end !== path.length; ) {
+      for (let end = 0; end !== path.length;) {
         end = path.indexOf('/', end + 1)
         if (end < 0) end = path.length
         const directory = path.slice(0, end)

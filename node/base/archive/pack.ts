@@ -16,11 +16,10 @@ import {
   readSync,
 } from 'node:fs'
 import { posix } from 'node:path'
-import { PassThrough, type Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
-import { type Headers, type Pack, pack } from 'tar-stream'
+import type { Readable } from 'node:stream'
 import { markOf, newNumbers } from './cut.ts'
 import { failureOf } from './failure.ts'
+import { type Headers, TarWriter } from './tar.ts'
 
 /** Fewer and larger reads than the 64 KiB of Node.js take half of the time. */
 const partBytes = 256 * 1024
@@ -46,20 +45,18 @@ export function packFiles(
 }
 
 class Packer {
-  /** The library has streams of its own, which cannot do all that those of Node.js can. */
-  readonly out = new PassThrough()
-  readonly #archive = pack()
+  readonly #archive = new TarWriter()
+  readonly out = this.#archive.out
   readonly #leaveOut: (what: string) => void
 
   constructor(leaveOut: (what: string) => void) {
     this.#leaveOut = leaveOut
-    pipeline(this.#archive, this.out).catch(() => undefined)
   }
 
   async pack(path: string, name: string): Promise<void> {
     try {
       await this.#add(path, name)
-      this.#archive.finalize()
+      this.#archive.finish()
     } catch (error) {
       this.out.destroy(error as Error)
     }
@@ -72,7 +69,7 @@ class Packer {
       const header: Headers = { name, mode: found.mode, mtime: found.mtime }
       if (found.isSymbolicLink()) {
         const link: Headers = { ...header, type: 'symlink', linkname: readlinkSync(path) }
-        await writeEntry(this.#archive, link)
+        await this.#archive.add(link)
       } else if (found.isDirectory()) await this.#addDirectory(path, header)
       else if (found.isFile()) await this.#addFile(path, header)
       else throw new Error('it is a device, a pipe or a socket, not a regular file')
@@ -84,7 +81,7 @@ class Packer {
   async #addDirectory(path: string, header: Headers): Promise<void> {
     const entries = opendirSync(path)
     try {
-      await writeEntry(this.#archive, { ...header, type: 'directory' })
+      await this.#archive.add({ ...header, type: 'directory' })
       for (let entry = entries.readSync(); entry !== null; entry = entries.readSync()) {
         const inside = `${path.replace(/(?<!\/)\/+$/, '')}/${entry.name}`
         await this.#add(inside, `${header.name}/${entry.name}`).catch((error: Error) => {
@@ -104,7 +101,7 @@ class Packer {
       const entry: Headers = { ...header, type: 'file', size }
       if (size === 0) {
         const content = readToEnd(file)
-        await writeEntry(this.#archive, { ...entry, size: content.length }, [content])
+        await this.#archive.add({ ...entry, size: content.length }, [content])
       } else if (size <= partBytes) {
         const content = Buffer.alloc(size)
         const length = fill(content, file)
@@ -112,12 +109,12 @@ class Packer {
         // Files of the kernel have less in them than they say.
         const isCut = length < size && (now.size !== size || now.mtimeMs !== mtimeMs)
         if (isCut) throw new Error(wasCut)
-        await writeEntry(this.#archive, { ...entry, size: length }, [content.subarray(0, length)])
+        await this.#archive.add({ ...entry, size: length }, [content.subarray(0, length)])
       } else {
         const onCut = () => this.#leaveOut(`${path}: ${wasCut}`)
         const numbers = newNumbers()
         const parts = partsOf(file, size, markOf(numbers), onCut)
-        await writeEntry(this.#archive, { ...entry, ...numbers }, parts)
+        await this.#archive.add({ ...entry, ...numbers }, parts)
       }
     } finally {
       closeSync(file)
@@ -130,7 +127,7 @@ const unsizedMax = 16 * 1024 * 1024
 
 function readToEnd(file: number): Buffer {
   const parts: Buffer[] = []
-  for (let total = 0; total < unsizedMax; ) {
+  for (let total = 0; total < unsizedMax;) {
     const part = Buffer.alloc(partBytes)
     const length = fill(part, file)
     total += length
@@ -159,7 +156,7 @@ function fill(part: Buffer, file: number): number {
  */
 function* partsOf(file: number, size: number, mark: Buffer, onCut: () => void): Generator<Buffer> {
   let isCut = false
-  for (let left = size; left > 0; ) {
+  for (let left = size; left > 0;) {
     const part = Buffer.alloc(left < 2 * partBytes ? left : partBytes)
     left -= part.length
     isCut ||= fill(part, file) < part.length
@@ -167,28 +164,4 @@ function* partsOf(file: number, size: number, mark: Buffer, onCut: () => void): 
     yield part
   }
   if (isCut) onCut()
-}
-
-/** The greatest numbers for which a header has room. Greater ones go into an extension of it. */
-const greatest = { size: 8 ** 11 - 1, uid: 8 ** 6 - 1, gid: 8 ** 6 - 1 }
-const lastSecond = 2 ** 31 - 1
-
-/** Resolves when the archive can take more. An entry without a size has no content. */
-export async function writeEntry(
-  archive: Pack,
-  { mtime = new Date(), ...header }: Headers,
-  content: Iterable<Buffer> | AsyncIterable<Uint8Array> = [],
-): Promise<void> {
-  const seconds = Math.min(lastSecond, Math.max(0, mtime.getTime() / 1000))
-  const great = (['size', 'uid', 'gid'] as const).filter((name) => header[name]! > greatest[name])
-  const pax = Object.fromEntries(great.map((name) => [name, header[name]]))
-  const entry = { ...header, mtime: new Date(seconds * 1000), ...(great.length > 0 && { pax }) }
-  await new Promise<void>((resolve, reject) => {
-    const then = (error?: Error | null) => (error ? reject(error) : resolve())
-    // The library waits for a slow reader, but not after an entry that has neither a stream nor a buffer.
-    if (!header.size) archive.entry(entry, Buffer.alloc(0), then)
-    else if (header.size <= partBytes && Symbol.iterator in content)
-      archive.entry(entry, Buffer.concat([...content]), then)
-    else pipeline(content, archive.entry(entry, then)).catch(reject)
-  })
 }

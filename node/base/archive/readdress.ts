@@ -2,12 +2,11 @@
 import { posix } from 'node:path'
 import type { Readable, Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { pack } from 'tar-stream'
 import { watchForCut } from './cut.ts'
 import { keptRights, OneThing, readEntries } from './entries.ts'
 import { partsOf } from './entry-name.ts'
 import { FilesFailure } from './failure.ts'
-import { writeEntry } from './pack.ts'
+import { TarWriter } from './tar.ts'
 
 /** The library would take another mode than 0. It writes only the rights. */
 const fileBit = 0o100000
@@ -31,8 +30,8 @@ export async function readdress(
   const thing = new OneThing()
   const renamed = (old: string) =>
     name === null ? partsOf(old).join('/') : posix.join(name, ...thing.inside(old))
-  const archive = pack()
-  const written = pipeline(archive, to)
+  const archive = new TarWriter()
+  const written = pipeline(archive.out, to)
   const read = readEntries(from, async (header, content) => {
     const { type, size, mtime, devmajor, devminor } = header
     const newName = renamed(header.name)
@@ -44,13 +43,13 @@ export async function readdress(
     const kept = { type, size, mtime, devmajor, devminor, linkname }
     const mode = fileBit | (header.mode! & keptRights)
     const isCut = watchForCut(header, content)
-    await writeEntry(archive, { ...kept, ...owner, mode, name: newName }, content)
+    await archive.add({ ...kept, ...owner, mode, name: newName }, content)
     // The engine would put it in the place of an earlier copy.
     if (isCut()) throw new FilesFailure('copy-impossible', cutMessage(header.name))
   })
   read.then(
-    () => archive.finalize(),
-    (error) => archive.destroy(error),
+    () => archive.finish(),
+    (error) => archive.out.destroy(error),
   )
   await Promise.all([read, written])
 }

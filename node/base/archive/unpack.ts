@@ -24,12 +24,12 @@ import {
 import { posix } from 'node:path'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import type { Headers } from 'tar-stream'
 import { watchForCut } from './cut.ts'
 import { keptRights, OneThing, readEntries, type Visit } from './entries.ts'
 import { partsOf } from './entry-name.ts'
 import { FilesFailure, failureOf } from './failure.ts'
 import { InnerLinks } from './inner-links.ts'
+import type { Headers } from './tar.ts'
 
 export interface Unpacking {
   readonly target: string

@@ -1,9 +1,6 @@
 /** Writes a backup. The files of jobs pass through the agent that is asked, which gets them from whoever has them. */
 import { createHash } from 'node:crypto'
-import { PassThrough } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
-import { type Pack, pack } from 'tar-stream'
-import { writeEntry } from '../../base/archive/pack.ts'
+import { TarWriter } from '../../base/archive/tar.ts'
 import { printable } from '../../base/printable.ts'
 import { writeWholeFile } from '../../base/whole-file.ts'
 import type { Client } from '../../client/client.ts'
@@ -17,13 +14,13 @@ import { counted, filePrefix, listName } from './contents.ts'
 export async function save(client: Client, path: string, { downloads = false }): Promise<void> {
   const backup = await client.get<Backup>('/v1/backup')
   const files = filesOf(backup.items, downloads)
-  const [archive, bytes] = [pack(), new PassThrough()]
+  const archive = new TarWriter()
+  const bytes = archive.out
   const [lacking] = await Promise.all([
     fill(archive, client, backup, files).catch((error) => {
       bytes.destroy(error)
       return []
     }),
-    pipeline(archive, bytes).catch(() => undefined),
     writeWholeFile(path, bytes),
   ]).catch((error) => {
     bytes.destroy()
@@ -40,20 +37,29 @@ export async function save(client: Client, path: string, { downloads = false }):
 }
 
 /** Resolves with a line for each file that the archive lacks. */
-async function fill(archive: Pack, client: Client, backup: Backup, files: readonly NamedFile[]) {
+async function fill(
+  archive: TarWriter,
+  client: Client,
+  backup: Backup,
+  files: readonly NamedFile[],
+) {
   const list = Buffer.from(`${JSON.stringify(backup)}\n`)
-  await writeEntry(archive, { name: listName, size: list.length, mode: 0o600 }, [list])
+  await archive.add({ name: listName, size: list.length, mode: 0o600 }, [list])
   const lacking: string[] = []
   for (const { sha256, job } of files) {
     const reason = await addFile(archive, client, sha256)
     if (reason !== undefined) lacking.push(printable(`job ${job}: ${reason}`))
   }
-  archive.finalize()
+  archive.finish()
   return lacking
 }
 
 /** Resolves with the reason if the file cannot be had. Rejects if it breaks off, because the archive is spoilt then. */
-async function addFile(archive: Pack, client: Client, sha256: string): Promise<string | undefined> {
+async function addFile(
+  archive: TarWriter,
+  client: Client,
+  sha256: string,
+): Promise<string | undefined> {
   const path = `/v1/artifacts/${sha256}/fetch`
   const answer = await client
     .open({ method: 'POST', path, body: { effort: 'anywhere' } })
@@ -69,7 +75,7 @@ async function addFile(archive: Pack, client: Client, sha256: string): Promise<s
     hash.update(part)
     return part
   })
-  await writeEntry(archive, { name: filePrefix + sha256, size, mode: 0o600 }, content).catch(() => {
+  await archive.add({ name: filePrefix + sha256, size, mode: 0o600 }, content).catch(() => {
     answer.destroy()
     throw new Error(`the file ${sha256} was interrupted: try again`)
   })

@@ -87,7 +87,7 @@ async function stopInOrder(
   jobs: readonly Job[],
   options: DownOptions,
 ) {
-  for (let left = jobs; left.length > 0; ) {
+  for (let left = jobs; left.length > 0;) {
     const awaited = left.flatMap(({ spec }) => awaitedBy(spec))
     const free = left.filter(({ id }) => !awaited.includes(id))
     // Jobs from the two sides of a partition can wait for each other.

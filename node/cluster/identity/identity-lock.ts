@@ -67,7 +67,7 @@ function listen(
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy())
     socket.setTimeout(answerTimeoutMs, () => socket.destroy())
-    socket.once('data', (question) => {
+    socket.once('data', (question: Buffer) => {
       const signed = Buffer.concat([label, question.subarray(0, questionBytes)])
       const signature = Buffer.from(identity.seal.sign(signed))
       const answer = { signature: signature.toString('hex'), at: joinedAt(), pid: process.pid }

@@ -21,7 +21,6 @@ import type { Counters, DropReason } from './wire/counters.ts'
 import { encodeFrames, FrameDecoder } from './wire/frame.ts'
 import { SendQueue } from './wire/send-queue.ts'
 import { timing } from './wire/timing.ts'
-import { reduceWindowUpdates } from './wire/window-updates.ts'
 
 export interface DirectOwner {
   /** Whether a member that has proven itself may be linked. Until this is known, nothing is sent to it. */
@@ -88,7 +87,6 @@ export class DirectStream {
     // The side that was dialled may send a notice instead of its proof, which says why it refuses us.
     const isDialler = init.connection.direction === 'outbound'
     this.#decoder = new FrameDecoder(isDialler ? noticeBytes : helloBytes)
-    reduceWindowUpdates(init.stream)
     init.stream.addEventListener('message', (event) => this.#onData(event))
     init.stream.addEventListener('drain', () => this.#onDrain())
     init.stream.addEventListener('remoteCloseWrite', () => this.abort())

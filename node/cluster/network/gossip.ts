@@ -7,16 +7,18 @@ import { meshOptions } from './gossip-options.ts'
 import type { Node } from './libp2p.ts'
 import type { Peers } from './peers/peers.ts'
 import type { Counters } from './wire/counters.ts'
-import { reduceWindowUpdates } from './wire/window-updates.ts'
 
 /** Parts of gossipsub that are missing in its type. */
 interface GossipsubInternals {
   readonly opts: Partial<GossipsubOpts>
-  readonly status?: { heartbeatTimeout?: NodeJS.Timeout }
   publish(topic: string, bytes: Uint8Array): Promise<{ readonly recipients: readonly unknown[] }>
-  createInboundStream(peer: PeerId, stream: Stream): void
-  pipePeerReadStream(peer: PeerId, frames: AsyncIterable<Frame>): Promise<void>
+  pipePeerReadStream(peer: PeerId, inbound: InboundStream): Promise<void>
   handleReceivedRpc(peer: PeerId, rpc: { readonly messages: readonly unknown[] }): Promise<void>
+}
+
+interface InboundStream {
+  readonly rawStream: Stream
+  source: AsyncIterable<Frame>
 }
 
 interface Frame {
@@ -33,8 +35,6 @@ interface GossipInit {
 
 export class Gossip {
   readonly #init: GossipInit
-  /** The stream that each member has opened last. */
-  readonly #streams = new WeakMap<PeerId, Stream>()
   #turnAt: number | undefined
 
   constructor(init: GossipInit) {
@@ -50,11 +50,6 @@ export class Gossip {
 
   start(): void {
     this.#init.node.services.pubsub.subscribe(this.#init.topic)
-  }
-
-  /** Gossipsub does not clear the timer of its next heartbeat, which would keep the process from ending. */
-  stop(): void {
-    this.#internals.status?.heartbeatTimeout?.unref?.()
   }
 
   /** Gossipsub reads these options at each heartbeat, so they can be changed at any time. */
@@ -78,16 +73,11 @@ export class Gossip {
 
   #guardStreams(): void {
     const internals = this.#internals
-    const create = internals.createInboundStream
-    internals.createInboundStream = (peer, stream) => {
-      // Otherwise each copy of a broadcast would be answered by a frame of its own.
-      reduceWindowUpdates(stream)
-      this.#streams.set(peer, stream)
-      create.call(internals, peer, stream)
-    }
     const read = internals.pipePeerReadStream
-    internals.pipePeerReadStream = (peer, frames) =>
-      read.call(internals, peer, this.#allowed(peer, this.#streams.get(peer)!, frames))
+    internals.pipePeerReadStream = (peer, inbound) => {
+      inbound.source = this.#allowed(peer, inbound.rawStream, inbound.source)
+      return read.call(internals, peer, inbound)
+    }
     const handle = internals.handleReceivedRpc
     internals.handleReceivedRpc = (peer, rpc) => {
       // A frame has up to 256 broadcasts. The next frames pay for those that were too many.

@@ -164,7 +164,6 @@ class Libp2pNetwork implements Network {
     parts.links.dialler.stop()
     await parts.links.end(timing.endMs)
     parts.links.stop()
-    parts.gossip.stop()
     await parts.node.stop()
   }
 

@@ -10,8 +10,7 @@ import { decodeCanonical, encodeCanonical } from '../../../protocol/base/bytes.t
 import { epochWrite } from '../../../protocol/epoch.ts'
 
 export type Operation =
-  | { type: 'del'; key: string }
-  | { type: 'put'; key: string; value: Uint8Array }
+  { type: 'del'; key: string } | { type: 'put'; key: string; value: Uint8Array }
 
 export const tallyKey = 'self/tally'
 const epochKey = epochWrite(0).key

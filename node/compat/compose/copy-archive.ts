@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { lstatSync, readdirSync, readFileSync, readlinkSync, type Stats } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { type Headers, pack } from 'tar-stream'
+import { type Headers, tarOf, type WholeEntry } from '../../base/archive/tar.ts'
 import { httpLimits } from '../../base/limits.ts'
 
 export interface Copy {
@@ -69,7 +69,7 @@ export async function packCopy(root: string): Promise<Copy | Staying> {
   if (secrets[0]?.path === '') return { secrets, hasRepository }
   if (entries.every(({ stats }) => stats.isDirectory()))
     return { staysBecause: 'it is empty, so something else will probably fill it' }
-  const content = await archiveOf(entries)
+  const content = await buffer(tarOf(entries.map(tarEntryOf)))
   const archive = { sha256: createHash('sha256').update(content).digest('hex'), content }
   const { stats } = entries.find((each) => !isForAll(each.stats)) ?? {}
   return { archive, ...(stats && { owner: `${stats.uid}:${stats.gid}` }), secrets, hasRepository }
@@ -145,20 +145,11 @@ class TreeReader {
   }
 }
 
-function archiveOf(entries: readonly Entry[]): Promise<Buffer> {
-  const archive = pack()
-  const packed = buffer(archive)
-  for (const { path, stats, content, link } of entries) {
-    const header: Headers = {
-      name: join(topName, path),
-      mode: stats.mode & 0o777,
-      mtime: new Date(0),
-    }
-    if (content !== undefined) archive.entry(header, content)
-    else if (link !== undefined) archive.entry({ ...header, type: 'symlink', linkname: link })
-    // An agent that is not root could not remove a directory to which it may not write.
-    else archive.entry({ ...header, type: 'directory', mode: header.mode! | 0o700 })
-  }
-  archive.finalize()
-  return packed
+function tarEntryOf({ path, stats, content, link }: Entry): WholeEntry {
+  const mode = stats.mode & 0o777
+  const header: Headers = { name: join(topName, path), mode, mtime: new Date(0) }
+  if (content !== undefined) return [header, content]
+  if (link !== undefined) return [{ ...header, type: 'symlink', linkname: link }]
+  // An agent that is not root could not remove a directory to which it may not write.
+  return [{ ...header, type: 'directory', mode: mode | 0o700 }]
 }

@@ -136,7 +136,7 @@ export class Arrival {
   /** What came before is read again, as a hash cannot be kept. That takes 0.1 s for 100 MB. */
   async #hashEarlier(file: FileHandle, hash: Hash): Promise<void> {
     const buffer = Buffer.allocUnsafe(partBytes)
-    for (let position = 0; position < this.#received; ) {
+    for (let position = 0; position < this.#received;) {
       const { bytesRead } = await file.read(buffer, 0, partBytes, position)
       hash.update(buffer.subarray(0, bytesRead))
       position += bytesRead
@@ -175,7 +175,7 @@ export class Arrival {
   async *read(signal: AbortSignal, behind = 0): AsyncGenerator<Uint8Array> {
     const file = await this.#open()
     try {
-      for (let position = behind; ; ) {
+      for (let position = behind; ;) {
         const length = Math.min(partBytes, this.#received - position)
         if (length > 0) {
           const { buffer, bytesRead } = await file.read(

@@ -140,7 +140,7 @@ export class EndedFiles {
     const jobs = [...Map.groupBy(this.#entries.values(), ({ job }) => job).values()].map(
       (entries) => ({ entries, weight: entries.reduce((sum, each) => sum + weigh(each), 0) }),
     )
-    for (let left = amount; left > 0; ) {
+    for (let left = amount; left > 0;) {
       const heaviest = jobs.reduce((a, b) => (b.weight > a.weight ? b : a))
       const oldest = heaviest.entries.shift()
       if (oldest === undefined) return

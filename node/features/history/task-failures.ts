@@ -27,8 +27,7 @@ export interface TaskFailure {
 }
 
 type LastLines =
-  | { readonly lines: string[] }
-  | { readonly linesMissing: 'secret-changed' | 'unreadable' }
+  { readonly lines: string[] } | { readonly linesMissing: 'secret-changed' | 'unreadable' }
 
 /** The last output of a task may still be on its way to the log. */
 const settleMs = 100

@@ -7,12 +7,7 @@ import type { TableItem } from './nftables.ts'
 import type { SysctlsItem } from './sysctls.ts'
 
 export type Item =
-  | TableItem
-  | IptablesItem
-  | NetworkItem
-  | SysctlsItem
-  | FlowsItem
-  | EnginePortsItem
+  TableItem | IptablesItem | NetworkItem | SysctlsItem | FlowsItem | EnginePortsItem
 
 export interface Host {
   /** Resolves once the kernel has the item. It is kept that way until it is released, even if this rejects. */
@@ -23,12 +18,7 @@ export interface Host {
 
 /** What may have changed. An nftables table has its family and its name. `poll` is for what sends no events. */
 export type Topic =
-  | `table ${string}`
-  | 'network'
-  | `namespace ${number}`
-  | `repaired ${string}`
-  | 'poll'
-  | 'all'
+  `table ${string}` | 'network' | `namespace ${number}` | `repaired ${string}` | 'poll' | 'all'
 
 export interface Pass<T> {
   /** What was last applied. A difference from that is a repair. */

@@ -7,8 +7,7 @@ export type ToHost =
   | { readonly type: 'set'; readonly id: number; readonly name: string; readonly item?: string }
 
 export type FromHost =
-  | Report
-  | { readonly type: 'done'; readonly id: number; readonly error?: string }
+  Report | { readonly type: 'done'; readonly id: number; readonly error?: string }
 
 /** JSON has no maps. */
 export function encodeItem(item: Item): string {

@@ -50,7 +50,7 @@ export class Decisions {
 
   /** Certifies all listed nodes. With `isPruning`, those that are no longer listed lose their certificates. */
   async certify(isPruning: boolean): Promise<void> {
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const reply = await this.#init.request({ type: 'certify-nodes', isPruning, copies: 1 })
       isDone = !reply.ok || !reply.created
     }

@@ -111,7 +111,7 @@ class BufferedReader {
   }
 
   async *read(start: number, end: number, hash?: Hash): AsyncGenerator<Buffer> {
-    for (let position = start; position < end; ) {
+    for (let position = start; position < end;) {
       if (position < this.#chunkAt || position >= this.#chunkAt + this.#chunk.length)
         await this.#load(position)
       const part = this.#chunk.subarray(position - this.#chunkAt, end - this.#chunkAt)

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { PassThrough, type Readable, type Writable } from 'node:stream'
+import type { Readable, Writable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import type { FilesReport, FilesTask } from '../../base/archive/task.ts'
@@ -28,12 +28,13 @@ export interface CopyTo {
 }
 
 export async function archiveOfTexts(texts: readonly TextFile[]): Promise<Readable> {
-  const { pack } = await import('tar-stream')
-  const archive = pack()
-  for (const { path, text, executable } of texts)
-    archive.entry({ name: path.replace(/^\//, ''), mode: executable ? 0o755 : 0o644 }, text)
-  archive.finalize()
-  return archive.pipe(new PassThrough())
+  const { tarOf } = await import('../../base/archive/tar.ts')
+  return tarOf(
+    texts.map(({ path, text, executable }) => [
+      { name: path.replace(/^\//, ''), mode: executable ? 0o755 : 0o644 },
+      text,
+    ]),
+  )
 }
 
 let program = fileURLToPath(new URL('../../base/archive/process.ts', import.meta.url))

@@ -227,7 +227,7 @@ function renumber(
   const members: MemberId[] = []
   const renamed = new Int32Array(old.length).fill(-1)
   const indices: number[] = []
-  for (let i = 0, j = 0; i < old.length || j < added.length; ) {
+  for (let i = 0, j = 0; i < old.length || j < added.length;) {
     const isNew = i === old.length || (j < added.length && added[j]! <= old[i]!)
     if (isNew) {
       indices.push(members.length)

@@ -81,7 +81,7 @@ export class StopRequests {
   /** Returns the jobs of requests that had no effect in time. */
   takeDue(now: Millis): JobId[] {
     const jobs: JobId[] = []
-    for (let id = this.#deadlines.takeDue(now); id !== undefined; ) {
+    for (let id = this.#deadlines.takeDue(now); id !== undefined;) {
       jobs.push(this.#asked.get(id)?.job ?? '')
       this.#asked.delete(id)
       id = this.#deadlines.takeDue(now)

@@ -263,7 +263,7 @@ export class TaskGroup {
     this.#isKillAsked = false
     const before = this.#runs
     this.#runs = before.map((run) => (mayStop(run, before) ? this.#stop(run, end, step) : run))
-    for (let run = nextLast(this.#runs); run !== undefined; ) {
+    for (let run = nextLast(this.#runs); run !== undefined;) {
       const after = this.#driveLast(run, step)
       this.#update(
         (each) => each === run,

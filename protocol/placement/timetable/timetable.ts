@@ -53,7 +53,7 @@ export function timetableName(schedule: ScheduleSpec): string {
 export function nextTimes(schedule: ScheduleSpec, moment: Millis, count: number): Millis[] {
   const timetable = timetableOf(schedule)
   const times: Millis[] = []
-  for (let last = moment; times.length < count; ) {
+  for (let last = moment; times.length < count;) {
     const next = timetable.after(last)
     if (next === undefined) return times
     times.push(next)

@@ -112,7 +112,7 @@ function dueTimes(
     return newest === undefined || newest <= since ? [] : dueAt(newest)
   }
   const due: Due[] = []
-  for (let time = timetable.after(since); time !== undefined && time <= shown; ) {
+  for (let time = timetable.after(since); time !== undefined && time <= shown;) {
     due.push(...dueAt(time))
     if (due.length >= limits.activeRuns) break
     time = timetable.after(time)

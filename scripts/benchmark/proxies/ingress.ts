@@ -55,7 +55,7 @@ async function compare(rounds: number, log: 'on' | 'off'): Promise<Figure[]> {
       { port: second, pids: processesOf(cluster.agents[1]!) },
       { port: third, pids: [plain.pid!] },
     ]
-    for (let sent = 0; sent < warmUpRequests; ) sent += (await measure(proxies[0]!)).count
+    for (let sent = 0; sent < warmUpRequests;) sent += (await measure(proxies[0]!)).count
     const measured: Measurement[][] = [[], [], []]
     for (let round = 0; round < rounds; round++)
       for (const [i, proxy] of proxies.entries()) measured[i]!.push(await measure(proxy))

@@ -13,15 +13,20 @@ export interface Break {
 
 type Flow = Traits['flow']
 
-export function breaksBetween(before: Surface, now: Surface): Break[] {
-  return [...breaksIn(entry({}, before), entry({}, now), '', undefined)]
+export function breaksBetween(before: Surface, now: Surface): Promise<Break[]> {
+  return Array.fromAsync(breaksIn(entry({}, before), entry({}, now), '', undefined))
 }
 
-function* breaksIn(before: Entry, now: Entry, path: string, outer: Flow): Generator<Break> {
+async function* breaksIn(
+  before: Entry,
+  now: Entry,
+  path: string,
+  outer: Flow,
+): AsyncGenerator<Break> {
   const flow = before.traits.flow ?? outer
   const changesOf = flow === 'input' ? inputChanges : outputChanges
   for (const change of commonChanges(before.traits, now.traits)) yield { path, change }
-  for (const change of changesOf(before.traits, now.traits)) yield { path, change }
+  for await (const change of changesOf(before.traits, now.traits)) yield { path, change }
   for (const [name, part] of before.parts) {
     const found = now.parts.get(name)
     if (found === undefined) yield { path: pathOf(path, name), change: 'is gone' }
@@ -44,7 +49,7 @@ function* commonChanges(before: Traits, now: Traits): Generator<string> {
   if (before.exit !== now.exit) yield `ends with ${now.exit} instead of ${before.exit}`
 }
 
-function* inputChanges(before: Traits, now: Traits): Generator<string> {
+async function* inputChanges(before: Traits, now: Traits): AsyncGenerator<string> {
   if (!isWithin(before.types, now.types))
     yield `takes ${typesOf(now)} instead of ${typesOf(before)}`
   if (now.required && !before.required) yield 'is now required'
@@ -57,20 +62,26 @@ function* inputChanges(before: Traits, now: Traits): Generator<string> {
   if (had('string')) yield* textChanges(before, now)
 }
 
-function* textChanges(before: Traits, now: Traits): Generator<string> {
+async function* textChanges(before: Traits, now: Traits): AsyncGenerator<string> {
   if (before.values === undefined) {
     if (now.values !== undefined) yield `takes only ${now.values.join(', ')}`
     yield* narrowed(before, now, 'minLength', 'maxLength')
   }
   if (now.pattern === undefined || now.pattern === before.pattern) return
   const pattern = new RegExp(now.pattern)
-  const refused = textsOf(before).find((text) => !pattern.test(text))
+  const refused = (await textsOf(before)).find((text) => !pattern.test(text))
   if (refused !== undefined) yield `no longer takes ${JSON.stringify(refused)}`
 }
 
 /** Two patterns are compared by texts that match the earlier one. The seed is fixed. */
-function textsOf({ values, pattern = '', minLength = 0, maxLength = Infinity }: Traits): string[] {
-  const texts = values ?? sample(stringMatching(new RegExp(pattern)), { seed: 1, numRuns: 500 })
+async function textsOf({
+  values,
+  pattern = '',
+  minLength = 0,
+  maxLength = Infinity,
+}: Traits): Promise<string[]> {
+  const texts =
+    values ?? (await sample(stringMatching(new RegExp(pattern)), { seed: 1, numRuns: 500 }))
   return texts.filter(({ length }) => length >= minLength && length <= maxLength)
 }
 

@@ -41,6 +41,6 @@ const timer = setInterval(() => {
 }, 1000 / rate)
 process.on('message', () => {
   clearInterval(timer)
-  setInterval(() => Object.keys(agent.sockets).length === 0 && process.disconnect(), 100)
+  setInterval(() => Object.keys(agent.sockets).length === 0 && process.disconnect!(), 100)
 })
 process.on('disconnect', () => process.exit())

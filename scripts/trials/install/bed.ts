@@ -34,14 +34,15 @@ export function prepare(): void {
     cpSync(join(import.meta.dirname, name), join(files, name))
 }
 
-const packages = 'systemd-sysv,dbus,udev,kmod,iproute2,nftables,wireguard-tools,curl,python3'
+const packages =
+  'systemd-sysv,dbus,udev,kmod,iproute2,nftables,wireguard-tools,curl,python3,libatomic1'
 /** What mmdebstrap needs to know of each system. Debian has no package with the keys of Ubuntu. */
 const systems = {
   debian: `--include=${packages},busybox bookworm draft.tar`,
-  npm: '--include=npm,git,ca-certificates bookworm draft.tar',
+  npm: '--include=npm,git,ca-certificates,libatomic1 bookworm draft.tar',
   // A container has the kernel of its host, which may lack WireGuard.
   cloud:
-    '--include=systemd-sysv,dbus,udev,kmod,busybox,cloud-init,wireguard-go ' +
+    '--include=systemd-sysv,dbus,udev,kmod,busybox,cloud-init,wireguard-go,libatomic1 ' +
     `--customize-hook=${import.meta.dirname}/cloud-image.sh bookworm draft.tar`,
   ubuntu:
     `--include=${packages},apt,busybox-static --keyring=/usr/share/keyrings/ubuntu-archive-keyring.gpg ` +

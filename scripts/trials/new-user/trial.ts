@@ -1,4 +1,4 @@
-/** An ordinary user follows the README on a minimal Debian that has only npm and git. It uses the last commit. */
+/** An ordinary user follows the README on a minimal Debian with npm, git and libatomic. It uses the last commit. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'

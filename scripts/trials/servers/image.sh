@@ -2,7 +2,7 @@
 # image.sh DIR builds a Debian server from Debian's packages: DIR/disk, DIR/kernel and DIR/initrd. It needs root.
 set -euo pipefail
 packages=(
-  linux-image-cloud-amd64 systemd-sysv systemd-resolved dbus udev kmod procps iproute2 openssh-server curl
+  linux-image-cloud-amd64 systemd-sysv systemd-resolved dbus udev kmod procps iproute2 openssh-server curl libatomic1
   nftables iptables conntrack wireguard-tools ufw firewalld docker.io docker-cli busybox-static postgresql
 )
 mkdir -p "$1"

@@ -155,7 +155,7 @@ api('clients of two agents lose no update, and only one of them creates a name',
   await soon(a(), path, ({ data }) => data)
   await soon(b(), path, ({ data }) => data)
   const count = async (agent: LocalAgent) => {
-    for (let added = 0; added < 5; ) {
+    for (let added = 0; added < 5;) {
       const seen = await done(agent, 'GET', path)
       const { status } = await ask(agent, 'PUT', path, {
         ...seen,

@@ -28,7 +28,8 @@ const agent = (i: number) => cluster.agents[i]!
 /** It answers when its client has said all, with its instance and then the same bytes. */
 const echo = `require('net').createServer({ allowHalfOpen: true }, (socket) => {
   socket.on('error', () => {}).write(process.env.STARLING_INSTANCE)
-  require('stream/consumers').buffer(socket).then((all) => socket.end(all), () => {})
+  const parts = socket.iterator({ destroyOnReturn: false })
+  require('stream/consumers').buffer(parts).then((all) => socket.end(all), () => {})
 }).listen(process.env.PORT_ECHO)`
 
 e2e.before(async () => {

@@ -60,7 +60,7 @@ lines('are written and read as JSON, whatever they are and whichever came before
 
 lines('a merge has all lines of its sources by their times', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.array(fc.nat(50), { maxLength: 20 }), { maxLength: 5 }),
       fc.integer({ min: 1, max: 7 }),
       async (sources, size) => {

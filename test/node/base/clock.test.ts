@@ -32,11 +32,11 @@ clocks('it runs with the machine', () => {
   assert.is(clock.takeStep(), undefined)
 })
 
-clocks('whoever sets the machine moves nothing, but it is known', () => {
+clocks('whoever sets the machine moves nothing, but it is known', async () => {
   const steps = fc.array(
     fc.record({ jump: fc.integer({ min: -1e11, max: 1e11 }), pass: fc.nat(100_000) }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (changes) => {
       const machine = new Machine()
       const clock = new Clock(machine)

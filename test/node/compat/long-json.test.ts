@@ -8,7 +8,7 @@ const test = suite('long JSON')
 
 test('long lists may be at any depth, and have any values', async () => {
   const values = fc.oneof(fc.jsonValue({ maxDepth: 2 }), fc.constantFrom(undefined, new Date(0)))
-  const property = fc.asyncProperty(values, fc.string(), async (value, key) => {
+  const property = fc.property(values, fc.string(), async (value, key) => {
     const list = Array.from({ length: 1200 }, (_, i) => (i % 2 ? { value, text: 'ü"' } : [value]))
     const whole = { first: value, [key]: [value, { list, last: value }, [], list], last: value }
     assert.is(String(await jsonInSlices(whole)), JSON.stringify(whole))

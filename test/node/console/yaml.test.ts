@@ -20,8 +20,8 @@ test('it has blocks, and quotes only what needs it', () => {
   assert.is(toYaml(value), ['spec:', ...lines].join('\n  '))
 })
 
-test('a parser reads the same value', () => {
-  fc.assert(
+test('a parser reads the same value', async () => {
+  await fc.assert(
     fc.property(fc.json(), (json) => {
       assert.is(JSON.stringify(parse(toYaml(JSON.parse(json)))), JSON.stringify(JSON.parse(json)))
     }),

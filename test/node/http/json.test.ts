@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { findFault, parseJson } from '../../../node/http/json.ts'
@@ -45,18 +45,18 @@ json('takes long texts and deep nesting', () => {
   assert.is(findFault('['.repeat(100_000) + ']'.repeat(100_000)), undefined)
 })
 
-json('reads whatever JSON.parse reads', () => {
-  fc.assert(
+json('reads whatever JSON.parse reads', async () => {
+  await fc.assert(
     fc.property(fc.json(), (text) => {
       assert.equal(parseJson(text), JSON.parse(text))
     }),
   )
 })
 
-json('finds a fault exactly where JSON.parse does', () => {
+json('finds a fault exactly where JSON.parse does', async () => {
   const pieces = fc.constantFrom(...'{}[]:,"\\ \n-0.e+12tfn', 'true', 'null', '"k"', '"v"', '1e5')
   const texts = fc.array(pieces, { maxLength: 12 }).map((all) => all.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const fault = findFault(text)
       if (fault?.message.endsWith('twice')) return

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { compareKeys, page, type SortKey } from '../../../node/http/page.ts'
@@ -29,8 +29,8 @@ paging('a whole list has no cursor', () => {
   assert.equal(page([], keyOf, all, same), { items: [] })
 })
 
-paging('pages make up the list', () => {
-  fc.assert(
+paging('pages make up the list', async () => {
+  await fc.assert(
     fc.property(fc.nat(60), fc.integer({ min: 1, max: 20 }), (count, limit) => {
       assert.equal(
         walk(() => numbers(count), limit),
@@ -40,8 +40,8 @@ paging('pages make up the list', () => {
   )
 })
 
-paging('what stays is seen once, whatever goes meanwhile', () => {
-  fc.assert(
+paging('what stays is seen once, whatever goes meanwhile', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(40), { maxLength: 30 }), (gone) => {
       const items = (step: number) =>
         numbers(41).filter((item) => !gone.slice(0, 4 * step).includes(item))

@@ -1,5 +1,5 @@
 /** The deadline table against a dumb oracle: a plain map that is searched. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Deadlines, earliest } from '../../../protocol/base/deadline.ts'
@@ -17,8 +17,8 @@ const act = fc.oneof(
   fc.record({ type: fc.constant('take'), key: fc.constant(''), at: fc.nat(20) }),
 )
 
-deadline('behaves as a map that is searched for its least entry', () => {
-  fc.assert(
+deadline('behaves as a map that is searched for its least entry', async () => {
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 100 }), (acts) => {
       const table = new Deadlines()
       const oracle = new Map<string, number>()

@@ -1,5 +1,5 @@
 /** How long to wait is learned from how long answers take. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Patience } from '../../../protocol/base/patience.ts'
@@ -26,8 +26,8 @@ patience('slow answers teach it to wait longer than they take, and quick ones to
   assert.is(after(...many(3000), ...many(5), ...many(5)), 500)
 })
 
-patience('whatever it sees it stays a whole number within bounds', () => {
-  fc.assert(
+patience('whatever it sees it stays a whole number within bounds', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -1000, max: 1_000_000 })), (took) => {
       const wait = after(...took)
       assert.ok(Number.isSafeInteger(wait) && wait >= 500 && wait <= 120_000, `${wait}`)

@@ -1,5 +1,5 @@
 /** Checks say what is wrong and where; they never throw, whatever the value. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { encodeCanonical } from '../../../protocol/base/bytes.ts'
@@ -124,8 +124,8 @@ schema('a checked job checks again to itself', () => {
   assert.is(second.value.restart, first.value.restart, 'what is complete is not held twice')
 })
 
-schema('no value makes a check throw, or pass the prototype on', () => {
-  fc.assert(
+schema('no value makes a check throw, or pass the prototype on', async () => {
+  await fc.assert(
     fc.property(fc.anything({ withBigInt: true, withDate: true, withMap: true }), (value) => {
       check(jobSchema, value)
       check(jobSchema, { id: 'a', tasks: [value], labels: value })

@@ -1,5 +1,5 @@
 /** Sorted lists hold what plain sorted arrays would, whenever they are read. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { plainMaps } from '../../../protocol/base/big-map.ts'
@@ -28,7 +28,7 @@ for (const [name, maps] of [
   ['plain', () => plainMaps],
   ['shared', () => new SharedMaps()],
 ] as const)
-  lists(`with ${name} maps, a list has the last version of each item in order`, () => {
+  lists(`with ${name} maps, a list has the last version of each item in order`, async () => {
     const property = fc.property(fc.array(act, { minLength: 200, maxLength: 400 }), (acts) => {
       const made = maps()
       let ours = new SortedLists(made, 'items', byId)
@@ -49,7 +49,7 @@ for (const [name, maps] of [
       }
       assert.equal([ours.get('a'), ours.get('b')], [expected('a'), expected('b')])
     })
-    fc.assert(property, { seed: 1, numRuns: 50 })
+    await fc.assert(property, { seed: 1, numRuns: 50 })
   })
 
 lists('a list that nobody reads is stored again only when it has doubled', () => {

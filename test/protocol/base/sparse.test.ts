@@ -1,5 +1,5 @@
 /** Sparse maps and sets do what the platform's do. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { SparseMap, SparseSet } from '../../../protocol/base/sparse.ts'
@@ -12,8 +12,8 @@ const act = fc.record({
   value: fc.nat(5),
 })
 
-sparse('a map', () => {
-  fc.assert(
+sparse('a map', async () => {
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 60 }), (acts) => {
       const ours = new SparseMap<number, number>()
       const plain = new Map<number, number>()
@@ -42,8 +42,8 @@ sparse('a map', () => {
   )
 })
 
-sparse('a set', () => {
-  fc.assert(
+sparse('a set', async () => {
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 60 }), (acts) => {
       const ours = new SparseSet<number>()
       const plain = new Set<number>()

@@ -1,5 +1,5 @@
 /** What goes over the wire comes back as it was, and what equal replicas cost each other is a few bytes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { decodeCanonical, encodeCanonical } from '../../../protocol/base/bytes.ts'
@@ -14,10 +14,10 @@ function ack(root: string): Message {
   return { type: 'ack', sequence: 1, incarnation: 1, updates: [], exchange }
 }
 
-codec('an exchange comes back as it was, its root as eight bytes on the way', () => {
+codec('an exchange comes back as it was, its root as eight bytes on the way', async () => {
   const digit = fc.integer({ min: 0, max: 15 }).map((each) => each.toString(16))
   const root = fc.array(digit, { minLength: 16, maxLength: 16 }).map((digits) => digits.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(root, (name) => {
       const decoded = decodeMessage(encodeMessage(ack(name)))
       assert.equal(decoded, { ok: true, value: ack(name) })

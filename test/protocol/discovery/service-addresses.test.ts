@@ -11,11 +11,11 @@ const addresses = suite('service addresses')
 
 const [[first, second]] = pairsOfOneAddress(1) as [[string, string]]
 
-addresses('each service has one of its own, whatever the order of the jobs', () => {
+addresses('each service has one of its own, whatever the order of the jobs', async () => {
   const jobs = fc.uniqueArray(
     fc.constantFrom(first, second, 'web', 'shop/web', 'shop/db', 'eu/web'),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(jobs, (ids) => {
       const all = ids.map((id, i) => offering(id, i % 2, id.split('/').at(-1)))
       const found = addressesOf(all)
@@ -33,14 +33,14 @@ function submitted(job: AddressedJob, among: AddressedJob[]): AddressedJob {
 
 const movedAddresses = (jobs: AddressedJob[]) => bookOf(jobs).moved(usualRange)
 
-addresses('a book that has followed all changes equals one of the jobs that are left', () => {
+addresses('a book that has followed all changes equals one of the jobs that are left', async () => {
   const change = fc.record({
     id: fc.constantFrom('a', 'b', 'c', 'shop/a', 'shop/b'),
     name: fc.constantFrom(first, second, 'web', undefined),
     born: fc.nat(3),
   })
   const names = [first, second, 'web', 'shop/', 'shop/web', `shop/${first}`]
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 20 }), (changes) => {
       const book = bookOf([])
       const jobs = new Map<string, AddressedJob>()

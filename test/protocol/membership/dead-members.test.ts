@@ -9,8 +9,8 @@ const now = 1_700_000_000_000
 const intervalMs = 3000
 const markOf = (member: string) => hashText(member, seekSalt)
 
-deadMembers('a turn is always to come, and comes to each member', () => {
-  fc.assert(
+deadMembers('a turn is always to come, and comes to each member', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ minLength: 1 }),
       fc.integer({ min: 1, max: 20_000 }),

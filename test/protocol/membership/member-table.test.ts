@@ -1,5 +1,5 @@
 /** The table is a join: neither the order of claims nor repetition matters; the digest shows what is held. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type MemberUpdate, supersedes } from '../../../protocol/membership/member.ts'
@@ -31,8 +31,8 @@ function alive(held: MemberTable) {
   return contents(held).filter(({ state }) => state === 'alive')
 }
 
-table('the order of claims does not matter, nor that some come twice', () => {
-  fc.assert(
+table('the order of claims does not matter, nor that some come twice', async () => {
+  await fc.assert(
     fc.property(
       fc
         .array(update, { maxLength: 20 })
@@ -51,8 +51,8 @@ table('the order of claims does not matter, nor that some come twice', () => {
   )
 })
 
-table('holds the greatest claim on each member', () => {
-  fc.assert(
+table('holds the greatest claim on each member', async () => {
+  await fc.assert(
     fc.property(fc.array(update, { maxLength: 20 }), (updates) => {
       for (const { member, incarnation, state } of contents(holding(updates)))
         for (const each of updates)
@@ -61,8 +61,8 @@ table('holds the greatest claim on each member', () => {
   )
 })
 
-table('the digest shows who is alive, and what is forgotten leaves no trace', () => {
-  fc.assert(
+table('the digest shows who is alive, and what is forgotten leaves no trace', async () => {
+  await fc.assert(
     fc.property(fc.array(update), fc.array(update), (some, more) => {
       const [one, other] = [holding(some), holding(more)]
       const isEqual = JSON.stringify(alive(one)) === JSON.stringify(alive(other))

@@ -1,6 +1,6 @@
 /** What holds of a whole cluster, whatever happens to it; the conversations show how. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { MemberId } from '../../../protocol/base/id.ts'
@@ -234,8 +234,8 @@ function inflict(
   }
 }
 
-membership('whatever happened: once links heal, all tables agree with the truth', () => {
-  fc.assert(
+membership('whatever happened: once links heal, all tables agree with the truth', async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(fc.integer({ min: 3, max: 8 }), fc.integer({ min: 9, max: 30 })),
       fc.array(fc.tuple(fault, fc.integer({ min: 0, max: 8000 })), { maxLength: 12 }),

@@ -15,9 +15,9 @@ function emptyRings(): ProbeRings {
 
 neighbourhood(
   'who keeps its neighbours when others come and go has those that it would find anew',
-  () => {
+  async () => {
     const changes = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 120 })
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (members) => {
         const around = new Neighbourhood(config, self, emptyRings())
         around.reshape(self, true)
@@ -52,20 +52,23 @@ neighbourhood('of many members only those next to one that goes look for others'
   assert.is.not(around.neighbours(), before)
 })
 
-neighbourhood('whom a member is near to once others are gone is known while they are there', () => {
-  const members = Array.from({ length: 40 }, (_, i) => `m${i}`)
-  const some = fc.subarray(members.slice(1), { minLength: 1, maxLength: 20 })
-  fc.assert(
-    fc.property(some, ([member, ...gone]) => {
-      const [full, rest] = [emptyRings(), emptyRings()]
-      for (const each of members) full.add(each)
-      for (const each of members) if (!gone.includes(each)) rest.add(each)
-      const near = new Neighbourhood(config, self, full).near(member!, gone)
-      for (const each of new Neighbourhood(config, self, rest).near(member!))
-        assert.ok(near.includes(each), `${each} is near to ${member} without ${gone}`)
-    }),
-    { numRuns: 200 },
-  )
-})
+neighbourhood(
+  'whom a member is near to once others are gone is known while they are there',
+  async () => {
+    const members = Array.from({ length: 40 }, (_, i) => `m${i}`)
+    const some = fc.subarray(members.slice(1), { minLength: 1, maxLength: 20 })
+    await fc.assert(
+      fc.property(some, ([member, ...gone]) => {
+        const [full, rest] = [emptyRings(), emptyRings()]
+        for (const each of members) full.add(each)
+        for (const each of members) if (!gone.includes(each)) rest.add(each)
+        const near = new Neighbourhood(config, self, full).near(member!, gone)
+        for (const each of new Neighbourhood(config, self, rest).near(member!))
+          assert.ok(near.includes(each), `${each} is near to ${member} without ${gone}`)
+      }),
+      { numRuns: 200 },
+    )
+  },
+)
 
 neighbourhood.run()

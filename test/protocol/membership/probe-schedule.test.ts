@@ -1,5 +1,5 @@
 /** Observers that take turns probe each subject at an even pace, however many there are. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
@@ -9,8 +9,8 @@ import { ProbeRings } from '../../../protocol/membership/ring.ts'
 const schedule = suite('membership/turns')
 const { probeIntervalMs, ringsMin, ringsMax } = defaultConfig
 
-schedule('each subject is probed once an interval, a whole interval apart', () => {
-  fc.assert(
+schedule('each subject is probed once an interval, a whole interval apart', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 2, max: 60 }), fc.nat(5000), (count, phase) => {
       const members = Array.from({ length: count }, (_, i) => `m${i}`)
       const rings = new ProbeRings(ringsMin, ringsMax)

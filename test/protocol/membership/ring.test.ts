@@ -1,5 +1,5 @@
 /** The laws of the probe rings. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { ProbeRings, ringCount } from '../../../protocol/membership/ring.ts'
@@ -34,8 +34,8 @@ ring('K = clamp(⌈log2 N⌉, 3, 10)', () => {
 
 const size = fc.oneof(fc.integer({ min: 1, max: 14 }), fc.integer({ min: 15, max: 200 }))
 
-ring('whoever is observed is a subject of its observer, and nobody observes itself', () => {
-  fc.assert(
+ring('whoever is observed is a subject of its observer, and nobody observes itself', async () => {
+  await fc.assert(
     fc.property(size, fc.nat(1000), (count, seed) => {
       const members = namesOf(count, seed)
       const rings = ringsOf(members)
@@ -91,8 +91,8 @@ ring('the order of arrival does not matter', () => {
   for (const member of members) assert.equal(one.subjects(member), other.subjects(member))
 })
 
-ring('a departure changes only the neighbours of the one that departs', () => {
-  fc.assert(
+ring('a departure changes only the neighbours of the one that departs', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 18, max: 31 }), fc.nat(1000), (count, seed) => {
       const members = namesOf(count, seed)
       const gone = members[seed % count]!

@@ -2,7 +2,7 @@
  * The compiled filters of two nodes decide each connection as the rules say, by whichever address it is made. The rules
  * are read here a second time, without the code that compiles them.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { test } from 'uvu'
 import * as assert from 'uvu/assert'
 import {
@@ -203,9 +203,9 @@ function outcomes(filters: readonly Filter[], from: Job, to: Job, port: (typeof 
   }
 }
 
-test('every address of an instance allows exactly what the rules allow', () => {
+test('every address of an instance allows exactly what the rules allow', async () => {
   const seen = new Set<boolean>()
-  fc.assert(
+  await fc.assert(
     fc.property(clusters, (jobs) => {
       const filters = [filterOf(jobs, 0), filterOf(jobs, 1)]
       for (const from of jobs)

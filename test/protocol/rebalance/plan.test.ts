@@ -1,5 +1,5 @@
 /** Which moves a rebalance plans. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { canonicalLength } from '../../../protocol/base/bytes.ts'
@@ -136,38 +136,41 @@ plan('constraints and fixed ports hold for moves, too', () => {
   assert.equal(told(cluster.plan()), [])
 })
 
-plan('whatever runs, the plan is carried out as it is, and a second one has nothing to do', () => {
-  const job = fc.record({
-    count: fc.integer({ min: 1, max: 4 }),
-    cpu: fc.constantFrom(200, 500, 900, 1500),
-    unique: fc.boolean(),
-  })
-  const property = fc.property(fc.array(job, { minLength: 4, maxLength: 10 }), (jobs) => {
-    const cluster = new Cluster('abc')
-    for (const [i, { count, cpu, unique }] of jobs.entries()) {
-      const constraints = unique ? [{ attribute: 'node.name', operator: 'unique' }] : []
-      cluster.submit(`job${i}`, count, { cpu, constraints })
-    }
-    cluster.join('d')
-    cluster.settle()
-    // Slots that wait would take the room that moves make.
-    fc.pre(cluster.view.jobs().every(({ waiting }) => waiting === 0))
-    const [before, { moves, nodes }] = [cluster.places(), cluster.plan({ only: ['load'] })]
-    const highest = (when: 'before' | 'after') => Math.max(...nodes.map((node) => node[when]))
-    assert.ok(highest('after') <= highest('before'))
-    if (moves.length + cluster.plan().moves.length === 0) return
-    const planned = cluster.begin()
-    assert.is(cluster.finish(), 'complete')
-    assert.equal(cluster.places(), moved(before, planned))
-    assert.equal(cluster.plan().moves, [])
-  })
-  fc.assert(property, {
-    seed: 23,
-    endOnFailure: true,
-    includeErrorInReport: true,
-    numRuns: seedsOf(1, 8).length,
-  })
-})
+plan(
+  'whatever runs, the plan is carried out as it is, and a second one has nothing to do',
+  async () => {
+    const job = fc.record({
+      count: fc.integer({ min: 1, max: 4 }),
+      cpu: fc.constantFrom(200, 500, 900, 1500),
+      unique: fc.boolean(),
+    })
+    const property = fc.property(fc.array(job, { minLength: 4, maxLength: 10 }), (jobs) => {
+      const cluster = new Cluster('abc')
+      for (const [i, { count, cpu, unique }] of jobs.entries()) {
+        const constraints = unique ? [{ attribute: 'node.name', operator: 'unique' }] : []
+        cluster.submit(`job${i}`, count, { cpu, constraints })
+      }
+      cluster.join('d')
+      cluster.settle()
+      // Slots that wait would take the room that moves make.
+      fc.pre(cluster.view.jobs().every(({ waiting }) => waiting === 0))
+      const [before, { moves, nodes }] = [cluster.places(), cluster.plan({ only: ['load'] })]
+      const highest = (when: 'before' | 'after') => Math.max(...nodes.map((node) => node[when]))
+      assert.ok(highest('after') <= highest('before'))
+      if (moves.length + cluster.plan().moves.length === 0) return
+      const planned = cluster.begin()
+      assert.is(cluster.finish(), 'complete')
+      assert.equal(cluster.places(), moved(before, planned))
+      assert.equal(cluster.plan().moves, [])
+    })
+    await fc.assert(property, {
+      seed: 23,
+      endOnFailure: true,
+      includeErrorInReport: true,
+      numRuns: seedsOf(1, 8).length,
+    })
+  },
+)
 
 plan(
   'a thousand moves to two hundred nodes fit into a record, and are read as they were written',

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { decodeCanonical, encodeCanonical } from '../../../protocol/base/bytes.ts'
@@ -115,8 +115,8 @@ const anyMessage = fc.oneof(
   ),
 )
 
-test('whatever a member says, a replica answers within bounds and never throws', () => {
-  fc.assert(
+test('whatever a member says, a replica answers within bounds and never throws', async () => {
+  await fc.assert(
     fc.property(fc.array(anyMessage, { minLength: 1, maxLength: 12 }), (messages) => {
       const replica = makeReplica({ peers: () => ['m2', 'm3'] })
       for (let i = 0; i < 100; i++) replica.writeOwn(`alloc/m1/${i}`, i, 1000)

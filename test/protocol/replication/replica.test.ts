@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { stampAt } from '../../../protocol/base/id.ts'
@@ -150,7 +150,7 @@ test('even with the epoch lost, dots go on after those that come back', () => {
   assert.is(second.get('node/m1')?.counter, first.get('node/m1')!.counter + 1)
 })
 
-test('the journal brings back the same state, whatever was joined in whatever order', () => {
+test('the journal brings back the same state, whatever was joined in whatever order', async () => {
   const write = fc.record({
     author: fc.constantFrom('m1', 'm2'),
     key: fc.constantFrom('job/a/spec', 'job/b/spec', 'drain/m1'),
@@ -158,7 +158,7 @@ test('the journal brings back the same state, whatever was joined in whatever or
     body: fc.constantFrom('x', null),
     isFlushed: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 50 }), (list) => {
       const replica = makeReplica({
         config: { tombstoneTtlMs: 2 * now, endedRetentionMs: 2 * now },

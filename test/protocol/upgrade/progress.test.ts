@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { UpgradeBody } from '../../../protocol/records/upgrade.ts'
@@ -53,7 +53,7 @@ for (const [rule, [nodes, state, next, special]] of Object.entries(rules))
 
 progress(
   'in any order of events all nodes are done, the canary first, and never too many at once',
-  () => {
+  async () => {
     const law = (parallel: number, choices: number[]) => {
       const states = new Map([...'abcdef'].map((id) => [id, '']))
       const at = (state: string) => [...states.keys()].filter((id) => states.get(id) === state)
@@ -70,7 +70,7 @@ progress(
       assert.is(at('well').length, 6)
     }
     const choices = fc.array(fc.nat(), { minLength: 13, maxLength: 13 })
-    fc.assert(fc.property(fc.integer({ min: 1, max: 6 }), choices, law))
+    await fc.assert(fc.property(fc.integer({ min: 1, max: 6 }), choices, law))
   },
 )
 

@@ -155,7 +155,7 @@ export class Stage {
 
   pass(ms: Millis): void {
     const end = this.now + ms
-    for (let next = this.steward.deadline(); next !== undefined && next <= end; ) {
+    for (let next = this.steward.deadline(); next !== undefined && next <= end;) {
       this.now = Math.max(this.now, next)
       this.settle()
       next = this.steward.deadline()

@@ -1,5 +1,5 @@
 /** The simulated clock reads as the agent's own does, whatever the machine's clocks do. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Clock } from '../../../node/base/clock.ts'
@@ -31,8 +31,8 @@ const act = fc.record({
   jumpUs: fc.oneof(fc.constant(0), fc.integer({ min: -5_000_000, max: 5_000_000 })),
 })
 
-clock('reads within a millisecond of the agent’s clock, and never goes back', () => {
-  fc.assert(
+clock('reads within a millisecond of the agent’s clock, and never goes back', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: -300_000, max: 300_000 }),
       fc.integer({ min: -500, max: 500 }),

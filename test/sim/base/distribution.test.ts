@@ -1,5 +1,5 @@
 /** What is drawn has the shape that it should, and the logarithm is one. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
@@ -7,8 +7,8 @@ import { dayCurvePpm, exponential, heavy, naturalLog } from '../../../sim/base/d
 
 const distribution = suite('sim/workload/distribution')
 
-distribution('the logarithm agrees with the engine to the last digits', () => {
-  fc.assert(
+distribution('the logarithm agrees with the engine to the last digits', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 1e-10, max: 1e10, noNaN: true }), (x) => {
       assert.ok(Math.abs(naturalLog(x) - Math.log(x)) <= 1e-14 * Math.max(1, Math.abs(Math.log(x))))
     }),

@@ -1,5 +1,5 @@
 /** Quantities: what is written is what is counted, and it can be written again. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import {
@@ -37,8 +37,8 @@ quantity('ranges, shares, bandwidths, counts', () => {
   assert.equal(countRange('1..8'), { min: 1, max: 8 })
 })
 
-quantity('what is counted can be written', () => {
-  fc.assert(
+quantity('what is counted can be written', async () => {
+  await fc.assert(
     fc.property(fc.nat(1_000_000_000), fc.nat(1_000_000), (us, ppm) => {
       assert.is(durationUs(durationFrom(us)), us)
       assert.is(sharePpm(shareFrom(ppm)), ppm)

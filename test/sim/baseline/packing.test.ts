@@ -1,5 +1,5 @@
 /** The schedulers that ours is held against do what their papers say, and ours comes near the best of them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
@@ -64,36 +64,39 @@ const schedulers: { readonly [name: string]: MakePacker } = {
   'starling, stale': (machines) => new StarlingPacker(machines, { ...usualKnobs, tellEvery: 8 }),
 }
 
-packing('no scheduler overcommits a machine; all that look everywhere place what fits', () => {
-  const task = fc.record({
-    cpu: fc.integer({ min: 1, max: 60 }),
-    memory: fc.nat(600),
-    devices: fc.nat(2),
-    shareMilli: fc.integer({ min: 1, max: 1000 }),
-  })
-  const demands = task.map(({ devices, shareMilli, ...rest }): Demand => {
-    const milli = devices === 0 ? 0 : devices === 1 ? shareMilli : 1000
-    return { ...rest, devices, shareMilli: milli, models: [] }
-  })
-  const members = [member('a', 100, 0), member('b', 100, 2), member('c', 50, 4)]
-  fc.assert(
-    fc.property(fc.array(demands, { maxLength: 40 }), (tasks) => {
-      for (const [name, make] of Object.entries(schedulers)) {
-        const { machines, refused } = pack(members, tasks, make)
-        assert.ok(
-          machines.cpu.every((left) => left >= 0) && machines.memory.every((left) => left >= 0),
-        )
-        assert.ok(machines.share.every((left) => left >= 0 && left <= 1000))
-        const first = pack(members, tasks.slice(0, 1), make)
-        const fits = tasks.length > 0 && new Machines(members).fits
-        if (fits && members.some((_, i) => new Machines(members).fits(i, tasks[0]!)))
-          assert.is(first.refused, 0, `${name} refuses what fits`)
-        assert.ok(refused <= tasks.length)
-      }
-    }),
-    { numRuns: 30 },
-  )
-})
+packing(
+  'no scheduler overcommits a machine; all that look everywhere place what fits',
+  async () => {
+    const task = fc.record({
+      cpu: fc.integer({ min: 1, max: 60 }),
+      memory: fc.nat(600),
+      devices: fc.nat(2),
+      shareMilli: fc.integer({ min: 1, max: 1000 }),
+    })
+    const demands = task.map(({ devices, shareMilli, ...rest }): Demand => {
+      const milli = devices === 0 ? 0 : devices === 1 ? shareMilli : 1000
+      return { ...rest, devices, shareMilli: milli, models: [] }
+    })
+    const members = [member('a', 100, 0), member('b', 100, 2), member('c', 50, 4)]
+    await fc.assert(
+      fc.property(fc.array(demands, { maxLength: 40 }), (tasks) => {
+        for (const [name, make] of Object.entries(schedulers)) {
+          const { machines, refused } = pack(members, tasks, make)
+          assert.ok(
+            machines.cpu.every((left) => left >= 0) && machines.memory.every((left) => left >= 0),
+          )
+          assert.ok(machines.share.every((left) => left >= 0 && left <= 1000))
+          const first = pack(members, tasks.slice(0, 1), make)
+          const fits = tasks.length > 0 && new Machines(members).fits
+          if (fits && members.some((_, i) => new Machines(members).fits(i, tasks[0]!)))
+            assert.is(first.refused, 0, `${name} refuses what fits`)
+          assert.ok(refused <= tasks.length)
+        }
+      }),
+      { numRuns: 30 },
+    )
+  },
+)
 
 packing(
   'mixed sizes: full to 95 % before ours refuses, near the central scheduler, past hashing',

@@ -1,5 +1,5 @@
 /** Shrinking, with artificial breaks: the result still breaks, is no larger, and no single step makes it smaller. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { durationUs, sharePpm } from '../../../sim/base/quantity.ts'
@@ -31,8 +31,8 @@ const bug = drawn.chain((scenario) =>
   }),
 )
 
-shrinking('what comes out breaks, is no larger, and minimal for the steps', () => {
-  fc.assert(
+shrinking('what comes out breaks, is no larger, and minimal for the steps', async () => {
+  await fc.assert(
     fc.property(bug, ({ scenario, faults, members, safetyUs, needsLoss, needsLoad, divisor }) => {
       const breaks: Break = (each) =>
         faults.every((name) => each.faults.some(({ fault }) => fault === name)) &&
@@ -56,8 +56,8 @@ shrinking('what comes out breaks, is no larger, and minimal for the steps', () =
   )
 })
 
-shrinking('each variant is smaller, sound, and can be written as a file', () => {
-  fc.assert(
+shrinking('each variant is smaller, sound, and can be written as a file', async () => {
+  await fc.assert(
     fc.property(drawn, (scenario) => {
       const variants = steps.flatMap((step) => variantsOf<SeededScenario>(scenario, step))
       assert.ok(variants.length >= 10)

@@ -1,5 +1,5 @@
 /** The histogram against sorted numbers: each quantile within a sixteenth, counts and sums exact. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Histogram } from '../../../sim/metrics/histogram.ts'
@@ -11,8 +11,8 @@ const values = fc.array(
   { minLength: 1, maxLength: 200 },
 )
 
-histogram('quantiles are within a sixteenth of the truth', () => {
-  fc.assert(
+histogram('quantiles are within a sixteenth of the truth', async () => {
+  await fc.assert(
     fc.property(values, fc.integer({ min: 1, max: 1_000_000 }), (drawn, ppm) => {
       const held = new Histogram()
       for (const value of drawn) held.add(value)
@@ -25,8 +25,8 @@ histogram('quantiles are within a sixteenth of the truth', () => {
   )
 })
 
-histogram('buckets hold all, in order, each within its edges', () => {
-  fc.assert(
+histogram('buckets hold all, in order, each within its edges', async () => {
+  await fc.assert(
     fc.property(values, (drawn) => {
       const held = new Histogram()
       for (const value of drawn) held.add(value)

@@ -1,5 +1,5 @@
 /** Series of any length fit into their bins: flows keep their sum, levels their mean. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { metricLimits } from '../../../sim/base/limits.ts'
@@ -7,8 +7,8 @@ import { TimeSeries } from '../../../sim/metrics/series.ts'
 
 const series = suite('sim/metrics/series')
 
-series('what was added is there, however many samples there were', () => {
-  fc.assert(
+series('what was added is there, however many samples there were', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(1000), { minLength: 1, maxLength: 3000 }), (samples) => {
       const held = new TimeSeries(250, { level: 'level', flow: 'flow' })
       for (const sample of samples) held.add([sample, sample])

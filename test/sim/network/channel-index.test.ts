@@ -6,9 +6,9 @@ import { ChannelIndex } from '../../../sim/network/channel-index.ts'
 const channels = suite('sim/channel-index')
 const machine = fc.nat({ max: 40 })
 
-channels('it holds what a map would, whatever comes and goes', () => {
+channels('it holds what a map would, whatever comes and goes', async () => {
   const acts = fc.array(fc.tuple(machine, machine, fc.option(fc.nat())), { maxLength: 3000 })
-  fc.assert(
+  await fc.assert(
     fc.property(acts, (steps) => {
       const index = new ChannelIndex()
       const held = new Map<string, number>()

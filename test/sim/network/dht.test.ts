@@ -1,5 +1,5 @@
 /** The DHT's model: who finds what, how long a record outlives its provider, and what a walk costs. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { DhtTable } from '../../../sim/network/dht-table.ts'
@@ -73,11 +73,11 @@ dht('members without power cost a walk a time-out each, and it still finds', () 
   assert.is(simulator.dht.find(other!, 'web').walk.failed, 0, 'the dead are not asked for long')
 })
 
-dht('the table finds the nearest machines that are known', () => {
+dht('the table finds the nearest machines that are known', async () => {
   const table = new DhtTable()
   const machines = Array.from({ length: 500 }, (_, machine) => machine)
   for (const machine of machines) table.add(machine, `member-${machine}`)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(2 ** 32 - 1), fc.integer({ min: 1, max: 100 }), (place, every) => {
       const isKnown = (machine: number) => machine % every === 0
       const distance = (machine: number) => (table.placeOf(machine) ^ place) >>> 0

@@ -1,5 +1,5 @@
 /** Maps that share are maps: the same as plain ones, whatever is done to which copy; and they share. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
@@ -55,8 +55,8 @@ maps('the same changes in another order meet in the same nodes, nearly always', 
   assert.ok(met >= 0.9 * rounds, `${met} of ${rounds}`)
 })
 
-maps('do what plain maps do, and copies are independent', () => {
-  fc.assert(
+maps('do what plain maps do, and copies are independent', async () => {
+  await fc.assert(
     fc.property(
       fc.boolean(),
       rule,

@@ -1,5 +1,5 @@
 /** The simulator's shared rings answer as the rings of an agent do, although they have all members that ever were. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { ProbeRings } from '../../../protocol/membership/ring.ts'
@@ -16,8 +16,8 @@ const act = fc.record({
   member: fc.nat(30).map((n) => `m${n}`),
 })
 
-rings('answers as the rings of an agent do, for each of several views', () => {
-  fc.assert(
+rings('answers as the rings of an agent do, for each of several views', async () => {
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 150 }), fc.boolean(), (acts, startsFull) => {
       const circles = new Circles(new SharedMaps(), bounds)
       const views = [0, 1, 2].map(() => circles.view())

@@ -1,13 +1,13 @@
 /** Axes: from zero to at least the most, in a few round steps. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { logTicks, niceAxis, timeTicks } from '../../../sim/report/ticks.ts'
 
 const ticks = suite('sim/report/ticks')
 
-ticks('an axis holds the most, with three to six ticks', () => {
-  fc.assert(
+ticks('an axis holds the most, with three to six ticks', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 1e-6, max: 1e12, noNaN: true }), (most) => {
       const axis = niceAxis(most, false)
       assert.ok(axis.max >= most * 0.999999, `${axis.max}`)
@@ -17,8 +17,8 @@ ticks('an axis holds the most, with three to six ticks', () => {
   )
 })
 
-ticks('time has at most nine labels', () => {
-  fc.assert(
+ticks('time has at most nine labels', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1_000_000, max: 2_000_000_000 }), (endUs) => {
       const shown = timeTicks(endUs * 50)
       assert.ok(shown.length <= 9 && shown.length >= 2)

@@ -1,5 +1,5 @@
 /** The queue gives the canonical order, whatever the order of insertion: the same as a heap that compares. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Random } from '../../../protocol/base/random.ts'
@@ -58,16 +58,16 @@ function fieldsOf({ at, kind, destination, source, sequence, payload }: LadderQu
   return { at, kind, destination, source, sequence, payload }
 }
 
-queue('pops as a heap does, pushes and pops mixed', () => {
-  fc.assert(
+queue('pops as a heap does, pushes and pops mixed', async () => {
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 400 }), (acts) => {
       assert.is(compare(acts), acts.length)
     }),
   )
 })
 
-queue('the order does not depend on the order of insertion', () => {
-  fc.assert(
+queue('the order does not depend on the order of insertion', async () => {
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 200 }), fc.nat(), (acts, cut) => {
       const items = acts.map((each, i) => ({ ...each, at: each.delay % 5, sequence: i }))
       const rotated = items

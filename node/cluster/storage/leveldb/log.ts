@@ -10,7 +10,7 @@ const [whole, first, last] = [1, 2, 4]
 export function* logRecords(file: Buffer): Generator<Buffer | undefined> {
   let parts: Buffer[] | undefined
   let isSkipping = false
-  for (let at = 0; at + headerBytes <= file.length; ) {
+  for (let at = 0; at + headerBytes <= file.length;) {
     const room = roomAt(at)
     if (room < headerBytes) {
       at += room

@@ -35,7 +35,7 @@ function blocksOfFooter(file: Buffer): (Buffer | undefined)[] {
 
 /** Finds the blocks of a table that has lost its index: each ends where its own checksum follows. */
 function* leadingBlocks(file: Buffer): Generator<Buffer> {
-  for (let rest = file; ; ) {
+  for (let rest = file; ;) {
     const isFollowed = (checksum: number, length: number) => rest.readUInt32LE(length) === checksum
     const length = prefixLength(rest.subarray(0, -4), isFollowed)
     if (length === undefined) return

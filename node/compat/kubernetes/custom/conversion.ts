@@ -165,7 +165,7 @@ class ConvertedObjects {
         ? []
         : [{ document, held: held! }]
     })
-    for (let start = 0; start < due.length; ) {
+    for (let start = 0; start < due.length;) {
       let [end, bytes] = [start + 1, due[start]!.document.bytes]
       for (; end < due.length && bytes + due[end]!.document.bytes <= batchBytes; end++)
         bytes += due[end]!.document.bytes

@@ -19,7 +19,7 @@ const syntax = new RegExp(forms.map(({ source }) => source).join('|'), 'y')
 export function parseJsonPath(text: string): ((root: Json) => Json[]) | undefined {
   const steps: Step[] = []
   if (text.length > lengthMax || text.split('..').length > 2) return undefined
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     syntax.lastIndex = at
     const match = syntax.exec(text)
     const step = match && stepOf(match.groups!)

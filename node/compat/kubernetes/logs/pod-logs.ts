@@ -105,7 +105,7 @@ export class PodLogs {
     const isOver = (): boolean => isEnded(bodyOf()?.state ?? 'complete') || isDone(taskOf())
     const taskOf = () => bodyOf()?.tasks.find(({ name }) => name === ref.task)
     let run = runOf(ref, taskOf())
-    for (let isLast = false; !isLast && !signal.aborted; ) {
+    for (let isLast = false; !isLast && !signal.aborted;) {
       isLast = isOver()
       try {
         const since = await log.resume()

@@ -77,7 +77,7 @@ export function* mergedStems(lists: readonly Stems[], after: string): Generator<
 /** It looks at only a few stems of each namespace. */
 export function namespacesIn(stems: Stems): string[] {
   const found: string[] = []
-  for (let at = 0; at < stems.length; ) {
+  for (let at = 0; at < stems.length;) {
     const { namespace } = parseKey(stems[at]!)
     const prefix = prefixOfScope(namespace)
     found.push(namespace)

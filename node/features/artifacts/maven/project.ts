@@ -76,7 +76,7 @@ export class Projects {
   /** The file itself first, then its parents. */
   async #lineageOf(name: string): Promise<Element[]> {
     const lineage = [await this.#file(name)]
-    for (let parent = childOf(lineage[0], 'parent'); parent !== undefined; ) {
+    for (let parent = childOf(lineage[0], 'parent'); parent !== undefined;) {
       if (lineage.length > depthMax) throw new Error(`${name} is its own ancestor`)
       const names = ['groupId', 'artifactId', 'version'].map((part) => textOf(parent, part))
       const file = await this.#file(names.join(':'))

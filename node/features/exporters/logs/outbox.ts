@@ -54,7 +54,7 @@ export class Outbox {
   }
 
   async run(stop: AbortSignal): Promise<void> {
-    for (let sentAt = 0; !stop.aborted; ) {
+    for (let sentAt = 0; !stop.aborted;) {
       const next = pause(batchPauseMs, stop)
       const isDue =
         this.#bytes >= batchBytes || this.isHurried || performance.now() - sentAt >= gatherMs
@@ -69,7 +69,7 @@ export class Outbox {
 
   #takeBatch(): Queued[] {
     const pieces: Queued[] = []
-    for (let bytes = 0; bytes < batchBytes && this.#queue.length > 0; ) {
+    for (let bytes = 0; bytes < batchBytes && this.#queue.length > 0;) {
       const piece = this.#queue.shift()!
       pieces.push(piece)
       bytes += piece.bytes

@@ -1,7 +1,7 @@
 /** Takes the connections of clients, with TLS and without, and finds out which version of HTTP each one speaks. */
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { ServerHttp2Session } from 'node:http2'
+import type { ServerHttp2Session, ServerHttp2Stream } from 'node:http2'
 import { createServer, type Server, Socket } from 'node:net'
 import {
   createSecureContext,
@@ -36,7 +36,7 @@ export class Front {
     (socket) => void this.#sniff(socket),
   )
   readonly #secure = createServer({ noDelay: true }, (socket) => void this.#shakeHands(socket))
-  /** It has no default certificate, which Node.js 22 would prefer to that of a host with another type of key. */
+  /** It has no default certificate, which OpenSSL may prefer to that of a host with another type of key. */
   readonly #byName = this.#createTls()
   readonly #withDefault = this.#createTls()
   /** By the ends of a connection. The wait for its first record counts against the time of its handshake. */
@@ -176,7 +176,9 @@ export class Front {
       session.once('close', () => this.#sessions.delete(session))
       session.setTimeout(keepAliveMs, () => session.close())
     })
-    return server.on('stream', (stream, headers) => this.#serve(new Http2Exchange(stream, headers)))
+    return server.on('stream', (stream, headers) =>
+      this.#serve(new Http2Exchange(stream as ServerHttp2Stream, headers)),
+    )
   }
 }
 

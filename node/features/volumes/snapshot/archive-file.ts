@@ -18,7 +18,7 @@ export class ArchiveFile {
 
   async write(bytes: Buffer): Promise<void> {
     this.#hash.update(bytes)
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const copied = bytes.copy(this.#buffer, this.#length - this.#flushed, done)
       done += copied
       this.#length += copied

@@ -119,7 +119,7 @@ async function readEntry(reader: Reader): Promise<Entry | undefined> {
 /** Each record is `LENGTH KEY=VALUE\n`. */
 function parseRecords(bytes: Buffer): Map<string, string> {
   const records = new Map<string, string>()
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const space = bytes.indexOf(' ', at)
     const equals = bytes.indexOf('=', at)
     const end = at + Number(bytes.toString('latin1', at, space))

@@ -6,4 +6,4 @@ import { connect } from 'node:net'
 
 const socket = connect({ host: 'localhost', port: Number(process.argv[2]) }).pause()
 socket.once('error', () => process.exit(1))
-socket.once('connect', () => process.send!('connected', socket, () => process.disconnect()))
+socket.once('connect', () => process.send!('connected', socket, () => process.disconnect!()))

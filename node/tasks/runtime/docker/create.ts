@@ -3,9 +3,9 @@
 import { hostname } from 'node:os'
 import { basename, dirname } from 'node:path'
 import type Docker from 'dockerode'
-import { pack } from 'tar-stream'
 import type { Wish } from '../../../../protocol/placement/fit/policy/rules.ts'
 import { registryUnavailable } from '../../../../protocol/placement/tasks/task-answers.ts'
+import { tarOf, type WholeEntry } from '../../../base/archive/tar.ts'
 import { archiveOfTexts } from '../files.ts'
 import type { NodePolicy } from '../policy/node-policy.ts'
 import { RuntimeFailure, type TaskStart, type VolumeMount } from '../runtime.ts'
@@ -217,20 +217,17 @@ export class ContainerCreator {
     if (texts.length > 0) await this.#put(container, await archiveOfTexts(texts))
     const linked = (await links) ?? []
     if (linked.length === 0) return
-    const archive = pack()
-    for (const { path, source } of linked) {
-      const linkname = `${linkedPath}/${basename(source)}`
-      archive.entry({ name: path.slice(1), type: 'symlink', linkname })
-    }
-    archive.finalize()
-    await this.#put(container, archive)
+    const entries = linked.map(
+      ({ path, source }): WholeEntry => [
+        { name: path.slice(1), type: 'symlink', linkname: `${linkedPath}/${basename(source)}` },
+      ],
+    )
+    await this.#put(container, tarOf(entries))
   }
 
   async #addPayload(container: string, payload: Buffer): Promise<void> {
-    const archive = pack()
-    archive.entry({ name: payloadPath.slice(1), mode: 0o444, mtime: new Date(0) }, payload)
-    archive.finalize()
-    await this.#put(container, archive)
+    const header = { name: payloadPath.slice(1), mode: 0o444, mtime: new Date(0) }
+    await this.#put(container, tarOf([[header, payload]]))
   }
 
   async #put(id: string, archive: NodeJS.ReadableStream): Promise<void> {

@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { newAccessToken } from '../../../../node/api/auth/access-tokens.ts'
@@ -140,7 +140,7 @@ gates('a token that writes without a pause is slowed down, and others are not', 
   assert.equal([write(calm), write('owner'), statusAt(gate, { token: busy })], [200, 200, 200])
 })
 
-gates('a bucket never gives more than its burst and its rate', () => {
+gates('a bucket never gives more than its burst and its rate', async () => {
   const pauses = fc.array(fc.nat(300), { maxLength: 200 })
   const law = fc.property(pauses, (all) => {
     const buckets = new Buckets({ perSecond: 5, burst: 3 })
@@ -153,7 +153,7 @@ gates('a bucket never gives more than its burst and its rate', () => {
       assert.ok(taken <= 3 + (5 * now) / 1000)
     }
   })
-  fc.assert(law)
+  await fc.assert(law)
 })
 
 gates('the audit log is bounded, keeps the newest, and goes on after a restart', async () => {

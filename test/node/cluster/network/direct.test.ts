@@ -161,7 +161,6 @@ async function linkedNode(seed: number) {
     async stop() {
       sweep.controller.stop()
       links.stop()
-      gossip.stop()
       await node.stop()
     },
   }

@@ -39,8 +39,8 @@ function decodeInPieces(wireBytes: Uint8Array, cuts: number[], maxBytes = 1000):
   return found
 }
 
-wire('frames come out as they went in, however the stream is cut', () => {
-  fc.assert(
+wire('frames come out as they went in, however the stream is cut', async () => {
+  await fc.assert(
     fc.property(messages, fc.array(fc.nat(), { maxLength: 20 }), (sent, cuts) => {
       const received = decodeInPieces(encodeFrames(sent), cuts)
       assert.equal(
@@ -51,8 +51,8 @@ wire('frames come out as they went in, however the stream is cut', () => {
   )
 })
 
-wire('random bytes never throw and never give more than the limit', () => {
-  fc.assert(
+wire('random bytes never throw and never give more than the limit', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 50 })), (chunks) => {
       const decoder = new FrameDecoder(30)
       for (const chunk of chunks) {

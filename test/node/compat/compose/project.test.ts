@@ -1,5 +1,5 @@
 /** Reading Compose files. The expected values are those of `docker compose config`, unless a row says otherwise. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { readEnvFile } from '../../../../node/compat/compose/project/env-file.ts'
@@ -34,10 +34,10 @@ projects('variables are filled in, in all their forms', () => {
     assert.match(interpolate(dollars(written), variables).problem ?? '', problem)
 })
 
-projects('any text gets through if its dollar signs are doubled', () => {
+projects('any text gets through if its dollar signs are doubled', async () => {
   const texts = fc.string({ unit: fc.constantFrom(...'$ {}:-?a') })
   const isKept = (text: string) => interpolate(text.split('$').join('$$'), variables).text === text
-  fc.assert(fc.property(texts, isKept))
+  await fc.assert(fc.property(texts, isKept))
 })
 
 projects('a file of variables has comments, quotes and references', () => {

@@ -1,5 +1,5 @@
 /** What the fields of a Compose service become. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { KnownImage } from '../../../../node/compat/compose/stack.ts'
@@ -123,7 +123,7 @@ stacks('a refusal names the file, the line and the field', () => {
   }
 })
 
-stacks('no field is dropped silently, wherever it is', () => {
+stacks('no field is dropped silently, wherever it is', async () => {
   const places = [
     ...[
       'services.a',
@@ -175,7 +175,10 @@ stacks('no field is dropped silently, wherever it is', () => {
   }
   const names = fc.stringMatching(/^new_[a-z]{1,8}$/)
   const examples = places.map((place): [string, string] => [place, 'new_field'])
-  fc.assert(fc.property(fc.constantFrom(...places), names, isReported), { examples, numRuns: 20 })
+  await fc.assert(fc.property(fc.constantFrom(...places), names, isReported), {
+    examples,
+    numRuns: 20,
+  })
 })
 
 const image: KnownImage = {

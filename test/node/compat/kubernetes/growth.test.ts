@@ -65,7 +65,7 @@ function assertIndexed(world: World): void {
 test('the indexes and the controllers miss nothing that a look at everything finds', async () => {
   for (const seed of [1, 2, 3])
     await World.run(async (world) => {
-      for (const [i, change] of fc.sample(changes, { seed, numRuns: 40 }).entries()) {
+      for (const [i, change] of (await fc.sample(changes, { seed, numRuns: 40 })).entries()) {
         await apply(world, change)
         await world.tend()
         assertAligned(world)
@@ -109,7 +109,8 @@ test('the controllers follow what another agent has written', () =>
 test('pages and single objects equal the whole list', () =>
   World.run(async (world) => {
     fill(world)
-    for (const change of fc.sample(changes, { seed: 4, numRuns: 60 })) await apply(world, change)
+    for (const change of await fc.sample(changes, { seed: 4, numRuns: 60 }))
+      await apply(world, change)
     await world.tend()
     const filled = new Set<string>()
     for (const { apiVersion, plural } of resources) {

@@ -1,5 +1,5 @@
 /** Selectors, ages, and the merge by which an edit leaves alone what it cannot express. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { since } from '../../../../node/compat/kubernetes/kinds/columns.ts'
@@ -38,14 +38,14 @@ objects('an age has the units that kubectl prints', () => {
   assert.equal(ages, ['0s', '119s', '2m13s', '10m', '3h5m', '8h', '2d2h'])
 })
 
-objects('a change is carried over, and all else stays', () => {
+objects('a change is carried over, and all else stays', async () => {
   const job = { priority: 7, tasks: [{ name: 'a', image: '1', own: true }, { name: 'b' }] }
   const before = { tasks: [{ name: 'a', image: '1' }, { name: 'b' }] }
   const after = { tasks: [{ name: 'a', image: '2' }, { name: 'c' }] }
   const tasks = [{ name: 'a', image: '2', own: true }, { name: 'c' }]
   assert.equal(carryOver(job, before, after), { priority: 7, tasks })
   const value = fc.jsonValue({ maxDepth: 3 }) as fc.Arbitrary<Json>
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (a, b) => isEqual(carryOver(a, a, b), b) && carryOver(a, b, b) === a),
   )
 })

@@ -1,5 +1,5 @@
 /** The three patches that know nothing of owners. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { patchObject } from '../../../../node/compat/kubernetes/patch/patch.ts'
@@ -70,7 +70,7 @@ const table: [what: string, type: Type, live: JsonObject, patch: Json, result: J
 for (const [what, type, live, patch, result] of table)
   patches(`${type}: ${what}`, () => assert.equal(outcome(type, live, patch), result))
 
-patches('nonsense is applied or refused, and never a failure of ours', () => {
+patches('nonsense is applied or refused, and never a failure of ours', async () => {
   const words =
     `spec containers name $patch delete replace $retainKeys $setElementOrder/containers constructor
     $deleteFromPrimitiveList/containers op add move copy remove path from /spec /spec/containers/0`.split(
@@ -86,7 +86,7 @@ patches('nonsense is applied or refused, and never a failure of ours', () => {
     ),
   }))
   const type = fc.constantFrom<Type>('json', 'merge', 'strategic')
-  fc.assert(
+  await fc.assert(
     fc.property(type, value, (type, patch) => {
       for (const each of [patch, spec({ containers: patch })]) outcome(type, abc, each)
     }),

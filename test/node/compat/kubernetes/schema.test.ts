@@ -1,5 +1,5 @@
 /** Bodies of requests, the check of their fields, and the documents of OpenAPI. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { decodeBody } from '../../../../node/compat/kubernetes/schema/body.ts'
@@ -41,9 +41,9 @@ schema('protobuf and YAML give the same object, and a zero that was set is kept'
   assert.is((read(created, protobuf).spec as JsonObject).replicas, 0)
 })
 
-schema('damaged protobuf is read or refused, and never a failure of ours', () => {
+schema('damaged protobuf is read or refused, and never a failure of ours', async () => {
   const place = fc.nat(created.length - 1)
-  fc.assert(
+  await fc.assert(
     fc.property(place, fc.nat(255), fc.option(place), (at, byte, end) => {
       const damaged = Buffer.from(created).fill(byte, at, at + 1)
       try {

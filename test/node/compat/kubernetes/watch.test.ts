@@ -56,7 +56,7 @@ test('the changes alone keep the objects of a watch equal to a list', async () =
   for (const seed of [1, 2])
     await World.run(async (world) => {
       const looks = new Looks(world)
-      for (const change of fc.sample(changes, { seed, numRuns: 40 })) {
+      for (const change of await fc.sample(changes, { seed, numRuns: 40 })) {
         await apply(world, change)
         await world.tend()
         await looks.look(true)

@@ -59,7 +59,7 @@ export class World {
 
   /** Runs the controllers until they write nothing more. */
   async tend(): Promise<void> {
-    for (let before = ''; before !== this.cluster.view().digest(); ) {
+    for (let before = ''; before !== this.cluster.view().digest();) {
       before = this.cluster.view().digest()
       await this.controllers.run()
       this.cluster.settle()

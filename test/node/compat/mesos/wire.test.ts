@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { fastify } from 'fastify'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
@@ -91,10 +91,10 @@ wire('what does not fit is refused in the words of Mesos', () => {
     assert.is(fromJson(sent), `400 Failed to convert JSON into Call protobuf: ${text}`)
 })
 
-wire('bytes that are damaged give a call or a refusal', () => {
+wire('bytes that are damaged give a call or a refusal', async () => {
   for (const type of [jsonType, protobufType] as const) {
     const whole = schedulerCalls.encode(launch, type)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
         outcomeOf(() => schedulerCalls.decode(Uint8Array.from(whole).with(at, byte), type))
       }),
@@ -120,7 +120,7 @@ wire('the headers choose the forms', () => {
 
 wire('records are found wherever the stream is cut', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.uint8Array()), fc.nat(50), async (records, cut) => {
+    fc.property(fc.array(fc.uint8Array()), fc.nat(50), async (records, cut) => {
       const whole = Buffer.concat(records.map(recordOf))
       const found: Uint8Array[] = []
       for await (const record of recordsIn(

@@ -1,6 +1,6 @@
 /** What Nomad jobs become, in HCL and in JSON. */
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { convertNomad } from '../../../../node/compat/nomad/convert.ts'
@@ -232,7 +232,7 @@ nomad('the JSON of the API gives the same job as HCL', () => {
   )
 })
 
-nomad('a file with a piece cut out is converted or refused, and nothing else', () => {
+nomad('a file with a piece cut out is converted or refused, and nothing else', async () => {
   assert.throws(
     () => converted('job "a" {\n  group "b" {\n}'),
     /^job.hcl:3: the \{ of line 1 is not closed/,
@@ -246,7 +246,7 @@ nomad('a file with a piece cut out is converted or refused, and nothing else', (
       if (!(error instanceof UnreadableFile)) throw error
     }
   }
-  fc.assert(fc.property(fc.nat(shop.length), fc.nat(40), survives), { numRuns: 50 })
+  await fc.assert(fc.property(fc.nat(shop.length), fc.nat(40), survives), { numRuns: 50 })
 })
 
 nomad.run()

@@ -1,7 +1,7 @@
 /** Retention and the timetable of scheduled backups, and listings of a real S3 server. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Bucket } from '../../../../node/features/backup/bucket/bucket.ts'
@@ -16,7 +16,7 @@ const [own, other] = ['aaaaaaaa', 'bbbbbbbb']
 
 tests(
   'retention keeps the newest complete backups and those of other clusters, and is bounded',
-  () => {
+  async () => {
     const backup = fc.tuple(
       fc.constantFrom(own, other),
       fc.constantFrom('.complete', '.partial', '/'),
@@ -37,7 +37,7 @@ tests(
       assert.ok(gone.every(({ series }) => series === own))
       assert.ok(kept.length <= 2 * keep + 1)
     }
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(backup, { maxLength: 40, size: 'max' }),
         fc.integer({ min: 1, max: 4 }),

@@ -1,5 +1,5 @@
 /** Whether the state and the volumes of a backup are current, on real cores in virtual time. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import type { Status } from '../../../../node/features/backup/scheduled/documents.ts'
@@ -153,7 +153,7 @@ tests('a current state has every write that two nodes have acknowledged', async 
     if (isCurrent) assert.is(agents.core('a').view().variable('x')?.value, '1')
   }
   const some = (minLength: number) => fc.subarray(members.slice(1), { minLength, maxLength: 2 })
-  await fc.assert(fc.asyncProperty(some(2), some(0), fc.nat(20_000), holds), {
+  await fc.assert(fc.property(some(2), some(0), fc.nat(20_000), holds), {
     numRuns: 15,
     examples: [
       [['d', 'e'], ['d', 'e'], 0],

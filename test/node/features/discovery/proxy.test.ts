@@ -44,7 +44,8 @@ async function service(...instances: Instance[]) {
 
 proxying('a client that ends its side first gets the whole answer', async () => {
   const back = await listening(async (client) => {
-    client.end(Buffer.concat([await buffer(client), Buffer.from('!')]))
+    const all = await buffer(client.iterator({ destroyOnReturn: false }))
+    client.end(Buffer.concat([all, Buffer.from('!')]))
   })
   const { door, call } = await service({ node: 'a', host, port: back.port })
   const sent = Buffer.alloc(8 * 2 ** 20, 'starling')

@@ -12,7 +12,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { readOutlets } from '../../../../node/features/exporters/config.ts'
@@ -133,35 +133,40 @@ outlets('a queue whose disk refuses goes on in memory, and says so', () => {
   assert.match(warnings.join(), 'only in memory')
 })
 
-outlets('whichever two members die, all that hold an event agree on a sender that lives', () => {
-  const names = fc.uniqueArray(fc.string({ minLength: 1 }), { minLength: 3, maxLength: 24 })
-  const law = (members: string[], picks: number[]) => {
-    const dead = new Set<string>()
-    const memberState = (member: string) => (dead.has(member) ? 'down' : 'alive')
-    const agents = members.map((self) => ({
-      self,
-      senders: new Senders(() => ({ self, memberState })),
-    }))
-    for (const { senders } of agents) for (const member of members) senders.note(member)
-    const identity = { key: [], origin: members[0]!, keepers: 2 }
-    const holders = agents.flatMap((agent) => {
-      const part = agent.senders.partIn(identity)
-      return part === undefined ? [] : [{ ...agent, ...part }]
-    })
-    assert.is(holders.length, 3)
-    assert.equal(
-      holders.filter(({ waitMs }) => waitMs === 0).map(({ self }) => self),
-      [members[0]],
-    )
-    for (const pick of picks) dead.add(holders[pick]!.self)
-    const living = holders.filter(({ self }) => !dead.has(self))
-    for (const { senders } of living) for (const member of dead) senders.note(member)
-    const chosen = new Set(living.map(({ senders, first }) => senders.senderOf(first, () => false)))
-    assert.is(chosen.size, 1)
-    assert.ok(living.some(({ self }) => chosen.has(self)))
-  }
-  fc.assert(fc.property(names, fc.array(fc.nat(2), { maxLength: 2 }), law))
-})
+outlets(
+  'whichever two members die, all that hold an event agree on a sender that lives',
+  async () => {
+    const names = fc.uniqueArray(fc.string({ minLength: 1 }), { minLength: 3, maxLength: 24 })
+    const law = (members: string[], picks: number[]) => {
+      const dead = new Set<string>()
+      const memberState = (member: string) => (dead.has(member) ? 'down' : 'alive')
+      const agents = members.map((self) => ({
+        self,
+        senders: new Senders(() => ({ self, memberState })),
+      }))
+      for (const { senders } of agents) for (const member of members) senders.note(member)
+      const identity = { key: [], origin: members[0]!, keepers: 2 }
+      const holders = agents.flatMap((agent) => {
+        const part = agent.senders.partIn(identity)
+        return part === undefined ? [] : [{ ...agent, ...part }]
+      })
+      assert.is(holders.length, 3)
+      assert.equal(
+        holders.filter(({ waitMs }) => waitMs === 0).map(({ self }) => self),
+        [members[0]],
+      )
+      for (const pick of picks) dead.add(holders[pick]!.self)
+      const living = holders.filter(({ self }) => !dead.has(self))
+      for (const { senders } of living) for (const member of dead) senders.note(member)
+      const chosen = new Set(
+        living.map(({ senders, first }) => senders.senderOf(first, () => false)),
+      )
+      assert.is(chosen.size, 1)
+      assert.ok(living.some(({ self }) => chosen.has(self)))
+    }
+    await fc.assert(fc.property(names, fc.array(fc.nat(2), { maxLength: 2 }), law))
+  },
+)
 
 outlets(
   'an agent takes over the events that it is offered, except deaths that it knows to be over',
@@ -213,7 +218,7 @@ outlets(
       assert.is(new Set(entriesIn(all).map(({ at }) => at)).size, lines.length)
     }
     const steps = fc.array(step, { maxLength: 30, size: 'max' })
-    await fc.assert(fc.asyncProperty(steps, fc.nat(10), fc.integer({ min: 1, max: 5 }), law))
+    await fc.assert(fc.property(steps, fc.nat(10), fc.integer({ min: 1, max: 5 }), law))
   },
 )
 

@@ -320,10 +320,7 @@ proxy('tricks with paths lead nowhere', async () => {
     assert.is((await ask(http, `api.shop.test${path}`)).status, 400, path)
 })
 
-const isOldNode = /^22\.(1\d|20)\./.test(process.versions.node)
-const withUpgrades = skipIf(isOldNode && 'Node.js before 22.21 cannot ignore an upgrade', proxy)
-
-withUpgrades('tricks with headers and upgrades lead nowhere', async () => {
+proxy('tricks with headers and upgrades lead nowhere', async () => {
   const headers = {
     connection: 'upgrade, x-forwarded-for, hop',
     upgrade: 'h2c',

@@ -225,28 +225,33 @@ table('requests count for a job that scales, also while none of its instances is
   assert.is(buildTable([sick, offer('other', {})]).rules[0]!.metered, undefined)
 })
 
-table('the order of offers does not matter, and each host has the instances of one folder', () => {
-  const route = fc.record({
-    host: fc.constantFrom('a.test', '*.test', 'b.test'),
-    path: fc.constantFrom('/', '/x'),
-    stripPath: fc.boolean(),
-  })
-  const some = fc.array(fc.tuple(fc.constantFrom('p', 'q'), route, fc.nat(3)), { maxLength: 8 })
-  fc.assert(
-    fc.property(some, (all) => {
-      const offers = all.map(([folder, each, since], i) => offer(`${folder}/${i}`, each, 1, since))
-      const { rules } = buildTable(offers)
-      assert.equal(buildTable(offers.toReversed()).rules, rules)
-      for (const own of Map.groupBy(rules, ({ host }) => host).values())
-        assert.is(
-          new Set(
-            own.flatMap(({ targets }) => targets.map(({ instances }) => instances[0]!.host[0])),
-          ).size,
-          1,
+table(
+  'the order of offers does not matter, and each host has the instances of one folder',
+  async () => {
+    const route = fc.record({
+      host: fc.constantFrom('a.test', '*.test', 'b.test'),
+      path: fc.constantFrom('/', '/x'),
+      stripPath: fc.boolean(),
+    })
+    const some = fc.array(fc.tuple(fc.constantFrom('p', 'q'), route, fc.nat(3)), { maxLength: 8 })
+    await fc.assert(
+      fc.property(some, (all) => {
+        const offers = all.map(([folder, each, since], i) =>
+          offer(`${folder}/${i}`, each, 1, since),
         )
-    }),
-  )
-})
+        const { rules } = buildTable(offers)
+        assert.equal(buildTable(offers.toReversed()).rules, rules)
+        for (const own of Map.groupBy(rules, ({ host }) => host).values())
+          assert.is(
+            new Set(
+              own.flatMap(({ targets }) => targets.map(({ instances }) => instances[0]!.host[0])),
+            ).size,
+            1,
+          )
+      }),
+    )
+  },
+)
 
 function ingress(name: string, path: object, notes: { [name: string]: string } = {}, spec = {}) {
   const annotations = Object.fromEntries(

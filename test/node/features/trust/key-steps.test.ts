@@ -1,5 +1,5 @@
 /** However the steps of a rotation interleave, any two nodes can be linked, and all end with the new key alone. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { keyName } from '../../../../node/cluster/identity/cluster-key.ts'
@@ -40,7 +40,7 @@ class Nodes {
   }
 }
 
-steps('any two nodes can be linked at any time, and all end with the new key', () => {
+steps('any two nodes can be linked at any time, and all end with the new key', async () => {
   const node = fc.nat(nodeCount - 1)
   const action = fc.tuple(fc.constantFrom('hear', 'fetch', 'step'), node, node)
   const pairs = [0, 1, 2, 3].flatMap((a) => [0, 1, 2, 3].map((b) => [a, b] as const))
@@ -56,7 +56,7 @@ steps('any two nodes can be linked at any time, and all end with the new key', (
     }
     for (const held of nodes.held) assert.equal(held, { keys: [fresh], former: [old] })
   })
-  fc.assert(property, { numRuns: 15 })
+  await fc.assert(property, { numRuns: 15 })
 })
 
 steps(

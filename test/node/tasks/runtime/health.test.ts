@@ -81,9 +81,9 @@ for (const [results, failures, turns] of rows)
     assert.is(told(row, failures), turns)
   })
 
-test('turns alternate, whatever the results', () => {
+test('turns alternate, whatever the results', async () => {
   const result = fc.record({ passing: fc.boolean(), isInGrace: fc.boolean() })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(result), fc.integer({ min: 1, max: 5 }), (results, failures) => {
       assert.not.match(told(results, failures), /\+\+|--/)
     }),

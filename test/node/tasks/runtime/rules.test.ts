@@ -231,9 +231,9 @@ test('an image without a tag is its latest', () => {
   for (const [image, full] of rows) assert.is(withTag(image), full)
 })
 
-test('labels tell what they were told', () => {
+test('labels tell what they were told', async () => {
   const text = fc.string({ maxLength: 20 })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.record({
         cluster: text,
@@ -256,9 +256,9 @@ test('labels tell what they were told', () => {
   assert.equal(readLabels(damaged)?.ports, {})
 })
 
-test('frames of the engine, however they are cut', () => {
+test('frames of the engine, however they are cut', async () => {
   const frame = fc.uint8Array({ maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame), fc.array(fc.integer({ min: 1, max: 9 })), (frames, cuts) => {
       const wire = Buffer.concat(frames.map((payload) => Buffer.concat([header(payload), payload])))
       const reader = new FrameReader()

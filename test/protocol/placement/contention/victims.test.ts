@@ -1,5 +1,5 @@
 /** The choice of victims on one node, compared with trying all sets. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import {
@@ -25,7 +25,7 @@ const pools = fc
 
 victims(
   'they are enough, none is needless, none has too high a rank, and one alone is the best',
-  () => {
+  async () => {
     const law = fc.property(pools, size(12), (pool, need) => {
       const isEnough = (set: readonly Victim[]) =>
         !shortage(need, set.map(({ placed }) => placed.body.resources).reduce(add, noResources))
@@ -41,7 +41,7 @@ victims(
       assert.is(highestRank(chosen!), highestRank(best))
       if (best.length === 1) assert.is(compareHarm(chosen!, best), 0)
     })
-    fc.assert(law, { numRuns: 300 })
+    await fc.assert(law, { numRuns: 300 })
   },
 )
 

@@ -1,5 +1,5 @@
 /** Shares of GPUs, cores and counted devices: what a node admits, and what others are told. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { check } from '../../../../protocol/base/schema.ts'
@@ -77,12 +77,12 @@ devices('a steward counts each share that it has asked for by itself', () => {
   )
 })
 
-devices('no GPU is ever given more than once, and all comes back', () => {
+devices('no GPU is ever given more than once, and all comes back', async () => {
   const act = fc.oneof(
     fc.integer({ min: 1, max: 999 }),
     fc.constantFrom(1000, 2000, 'end' as const),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(act, fc.nat()), { size: 'medium' }), (acts) => {
       const held: Resources[] = []
       let free: Resources = capacity

@@ -118,10 +118,10 @@ feasible('a refusal says what was asked and what is there', () => {
   assert.is(refusal(alone, candidate('m2'), ['m1']), 'zone unique: is a')
 })
 
-feasible('globs do what the regular expression would', () => {
+feasible('globs do what the regular expression would', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', '.'), maxLength: 8 })
   const pattern = fc.string({ unit: fc.constantFrom('a', 'b', '.', '*', '?', '|'), maxLength: 8 })
-  fc.assert(
+  await fc.assert(
     fc.property(pattern, text, (glob, value) => {
       const source = glob.replaceAll('.', '\\.').replaceAll('*', '.*').replaceAll('?', '.')
       assert.is(matchesGlob(glob, value), new RegExp(`^(?:${source})$`).test(value))

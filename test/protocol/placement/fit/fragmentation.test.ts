@@ -1,5 +1,5 @@
 /** GPUs: what becomes useless, to whom, and that the score keeps it small. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { deviceShortage } from '../../../../protocol/placement/fit/devices.ts'
@@ -85,13 +85,13 @@ fragmentation('devices fit', () => {
 
 fragmentation(
   'growth is what is useless after, less what was before: slots that are no kind at all too',
-  () => {
+  async () => {
     const kind = fc.record({
       cpu: fc.nat(9),
       gpu: fc.integer({ min: 1, max: 8000 }),
       slots: fc.integer({ min: 1, max: 9 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(kind, { maxLength: 6 }),
         fc.nat(9),

@@ -169,7 +169,7 @@ admission('what is asked to replace itself is not its own replacement', () => {
   assert.is(allocation, 'web.0.bbbbbbbb')
 })
 
-admission('whatever is asked for, no node is ever over its capacity', () => {
+admission('whatever is asked for, no node is ever over its capacity', async () => {
   const capacity = { cpu: 1000, memory: 700, disk: 0, gpu: 0 }
   const asked = fc.record({
     job: fc.constantFrom('a', 'b', 'c'),
@@ -177,7 +177,7 @@ admission('whatever is asked for, no node is ever over its capacity', () => {
     suffix: fc.nat(3),
     act: fc.constantFrom('place', 'place', 'place', 'stop', 'exit', 'answer', 'fail', 'wait'),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(asked, { maxLength: 60 }), (steps) => {
       const machine = new Machine({ node: node({ capacity }) })
       const sizes = {

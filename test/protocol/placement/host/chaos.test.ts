@@ -214,8 +214,8 @@ const trials = ['service', 'batch', 'system'].flatMap((type) => [
 ])
 
 for (const { type, parts, name, numRuns } of trials)
-  chaos(`a ${name} stays within the diagram and ends when its job does`, () => {
-    fc.assert(
+  chaos(`a ${name} stays within the diagram and ends when its job does`, async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 50 }), (steps) => {
         const trial = new Trial(type, parts)
         for (const each of steps) trial.perform(each as Step)

@@ -89,7 +89,7 @@ test('a volume takes its size from a reservation without being counted twice', (
   assert.is(place(user('b', 0, {}, more)), 'reservation: room has too little disk left')
 })
 
-test('in any order of events, tasks never get more than the node or the reservation has', () => {
+test('in any order of events, tasks never get more than the node or the reservation has', async () => {
   const acts = fc.constantFrom('user', 'plain', 'resize', 'delete', 'delete room', 'stopped')
   const steps = fc.array(fc.tuple(acts, fc.integer({ min: 1, max: 8 })), {
     minLength: 8,
@@ -118,7 +118,7 @@ test('in any order of events, tasks never get more than the node or the reservat
       assert.ok(machine.committedCpu() <= 1000)
     }
   }
-  fc.assert(fc.property(steps, holds), { numRuns: 60, seed: 1 })
+  await fc.assert(fc.property(steps, holds), { numRuns: 60, seed: 1 })
 })
 
 test('a job cannot take more from a reservation than its tasks ask for', () => {

@@ -27,8 +27,8 @@ function made(first: readonly [string, number][], then: readonly [string, number
   return { ring, points }
 }
 
-amended('heads are those of the whole ring, whatever was changed on top', () => {
-  fc.assert(
+amended('heads are those of the whole ring, whatever was changed on top', async () => {
+  await fc.assert(
     fc.property(counts, counts, fc.array(key, { minLength: 8 }), (first, then, keys) => {
       const { ring, points } = made(first, then)
       const whole = ringOf(points)
@@ -42,8 +42,8 @@ amended('heads are those of the whole ring, whatever was changed on top', () => 
   )
 })
 
-amended('the arcs of a member are the keys that it heads', () => {
-  fc.assert(
+amended('the arcs of a member are the keys that it heads', async () => {
+  await fc.assert(
     fc.property(counts, counts, member, key, (first, then, each, at) => {
       const { ring, points } = made(first, then)
       const isOn = ring

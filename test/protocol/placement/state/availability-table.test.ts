@@ -174,35 +174,38 @@ availability('what does not fit in one exchange follows in the next ones', () =>
   assert.equal(own.entriesFor('x', now), [])
 })
 
-availability('however news and exchanges are mixed, in the end the peer has been told all', () => {
-  const acts = fc.array(
-    fc.oneof(fc.record({ news: fc.integer({ min: 1, max: 300 }) }), fc.constant('tell')),
-  )
-  fc.assert(
-    fc.property(acts, fc.nat(), (steps, seed) => {
-      const own = table()
-      const peer = table('peer')
-      const random = new Random(seed)
-      let counter = 0
-      const tell = () => {
-        const entries = own.entriesFor('peer', now)
-        assert.ok(entries.length <= limits.availabilityPerExchange)
-        peer.learn('m0', entries, now)
-        return entries.length
-      }
-      for (const step of steps) {
-        if (step === 'tell') tell()
-        else
-          for (let i = 0; i < step.news; i++)
-            own.learn('m1', [entry(`m${1 + random.below(400)}`, ++counter)], now)
-      }
-      for (let round = 0; tell() > 0; round++) assert.ok(round < 20, 'it comes to an end')
-      for (let i = 1; i <= 400; i++)
-        assert.is(peer.get(`m${i}`)?.counter, own.get(`m${i}`)?.counter, `m${i}`)
-    }),
-    { numRuns: 100 },
-  )
-})
+availability(
+  'however news and exchanges are mixed, in the end the peer has been told all',
+  async () => {
+    const acts = fc.array(
+      fc.oneof(fc.record({ news: fc.integer({ min: 1, max: 300 }) }), fc.constant('tell')),
+    )
+    await fc.assert(
+      fc.property(acts, fc.nat(), (steps, seed) => {
+        const own = table()
+        const peer = table('peer')
+        const random = new Random(seed)
+        let counter = 0
+        const tell = () => {
+          const entries = own.entriesFor('peer', now)
+          assert.ok(entries.length <= limits.availabilityPerExchange)
+          peer.learn('m0', entries, now)
+          return entries.length
+        }
+        for (const step of steps) {
+          if (step === 'tell') tell()
+          else
+            for (let i = 0; i < step.news; i++)
+              own.learn('m1', [entry(`m${1 + random.below(400)}`, ++counter)], now)
+        }
+        for (let round = 0; tell() > 0; round++) assert.ok(round < 20, 'it comes to an end')
+        for (let i = 1; i <= 400; i++)
+          assert.is(peer.get(`m${i}`)?.counter, own.get(`m${i}`)?.counter, `m${i}`)
+      }),
+      { numRuns: 100 },
+    )
+  },
+)
 
 availability('a change reaches all of 20 members in some rounds, then there is silence', () => {
   const count = 20

@@ -103,7 +103,7 @@ duplicates('none of none, the one of one', () => {
   assert.is(winnerOf(job('keep-original'), [only], records), only)
 })
 
-duplicates('everyone finds the same winner, in whatever order it learned of them', () => {
+duplicates('everyone finds the same winner, in whatever order it learned of them', async () => {
   const member = fc.constantFrom('a', 'b', 'c', 'full', 'drained')
   const body = fc.record({
     version: fc.constantFrom('2-b', '1-a'),
@@ -120,19 +120,24 @@ duplicates('everyone finds the same winner, in whatever order it learned of them
     'longest-running',
     'best-score',
   )
-  fc.assert(
-    fc.property(live, onHeal, fc.infiniteStream(fc.nat()), (all, policy, draws) => {
-      const winner = winnerOf(job(policy), all, records)
-      const order = new Map(all.map((each) => [each, draws.next().value as number]))
-      const shuffled = [...all].sort((x, y) => order.get(x)! - order.get(y)!)
-      assert.is(winnerOf(job(policy), shuffled, records), winner)
-      const losers = shuffled.filter((each) => each !== winner)
-      const pairs = losers.map((each) => winnerOf(job(policy), [each, winner!], records))
-      assert.ok(
-        pairs.every((each) => each === winner),
-        'it beats each of the others alone',
-      )
-    }),
+  await fc.assert(
+    fc.property(
+      live,
+      onHeal,
+      fc.iterator(fc.nat(), { minLength: Infinity }),
+      (all, policy, draws) => {
+        const winner = winnerOf(job(policy), all, records)
+        const order = new Map(all.map((each) => [each, draws.next().value as number]))
+        const shuffled = [...all].sort((x, y) => order.get(x)! - order.get(y)!)
+        assert.is(winnerOf(job(policy), shuffled, records), winner)
+        const losers = shuffled.filter((each) => each !== winner)
+        const pairs = losers.map((each) => winnerOf(job(policy), [each, winner!], records))
+        assert.ok(
+          pairs.every((each) => each === winner),
+          'it beats each of the others alone',
+        )
+      },
+    ),
   )
 })
 

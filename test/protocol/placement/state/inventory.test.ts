@@ -171,7 +171,7 @@ inventory('the order in which variables are written makes no difference', () => 
   assert.is(hashes[0], hashes[1])
 })
 
-inventory('kept up to date key by key, it is what a new one would be', () => {
+inventory('kept up to date key by key, it is what a new one would be', async () => {
   const id = fc.constantFrom('web.0.a', 'web.1.b', 'api.0.c', 'api.0.d')
   const write = fc.record({
     member: fc.constantFrom('m1', 'm2'),
@@ -189,7 +189,7 @@ inventory('kept up to date key by key, it is what a new one would be', () => {
       }),
     ),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write, { maxLength: 40 }), (writes) => {
       const records = new Records()
       for (const { member, id: name, body } of writes) {

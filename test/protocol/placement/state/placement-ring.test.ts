@@ -47,8 +47,8 @@ ring('an empty ring has no one', () => {
   assert.equal([...PlacementRing.empty.walk(1)], [])
 })
 
-ring('a walk meets everyone once, in the order of the first points clockwise', () => {
-  fc.assert(
+ring('a walk meets everyone once, in the order of the first points clockwise', async () => {
+  await fc.assert(
     fc.property(memberNames, key, (members, at) => {
       const expected = [...members].sort(
         (a, b) => clockwiseDistance(at, a, 16) - clockwiseDistance(at, b, 16) || compareText(a, b),
@@ -59,9 +59,9 @@ ring('a walk meets everyone once, in the order of the first points clockwise', (
   )
 })
 
-ring('patches lead to the same ring in whatever order', () => {
+ring('patches lead to the same ring in whatever order', async () => {
   const change = fc.tuple(fc.constantFrom('a', 'b', 'c', 'd', 'e'), fc.constantFrom(0, 4, 16, 32))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(change, { maxLength: 20 }),
       fc.array(key, { minLength: 5 }),

@@ -164,14 +164,14 @@ class Scene {
   }
 }
 
-search('finds what the plain rules find, while what is known changes', () => {
+search('finds what the plain rules find, while what is known changes', async () => {
   const requests = fc.array(fc.tuple(wishes, fc.nat(50), fc.nat(3)), {
     minLength: 1,
     maxLength: 20,
   })
   let found = 0
   let refused = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(40), fc.integer(), requests, (members, seed, asked) => {
       const random = new Random(seed)
       const scene = new Scene(members, random)

@@ -219,8 +219,8 @@ const jobs = fc
   })
   .map(job)
 
-rules('what was done is not done again', () => {
-  fc.assert(
+rules('what was done is not done again', async () => {
+  await fc.assert(
     fc.property(jobs, lines, (of, written) => {
       const first = plan(of, written)
       const moved = first.replace.filter(({ stopsOld }) => stopsOld === 'first')
@@ -237,34 +237,39 @@ rules('what was done is not done again', () => {
   )
 })
 
-rules('never more placements than slots, none beside a live one, each slot in one bucket', () => {
-  fc.assert(
-    fc.property(jobs, lines, (of, written) => {
-      const found = plan(of, written)
-      const placedSlots = found.place.map(({ slot }) => slot)
-      assert.is(new Set(placedSlots).size, placedSlots.length)
-      assert.ok(
-        [...placedSlots, ...found.replace.map(({ slot }) => slot)].every((slot) => slot < of.count),
-      )
-      const live = written
-        .map(placed)
-        .filter((each) => ['pending', 'starting', 'running'].includes(each.body.state))
-        .filter((each) => each.member !== 'dead')
-      for (const each of live)
-        assert.not(placedSlots.includes(each.body.slot), 'a live one is there')
-      const buckets = [
-        ...placedSlots,
-        ...found.replace.map(({ slot }) => slot),
-        ...found.keep.map(({ body }) => body.slot),
-        ...found.wait.map(({ slot }) => slot),
-        ...found.complete,
-      ]
-      assert.is(new Set(buckets).size, buckets.length)
-      assert.ok(found.replace.length <= of.spec.update.parallel)
-    }),
-    { numRuns: 2000 },
-  )
-})
+rules(
+  'never more placements than slots, none beside a live one, each slot in one bucket',
+  async () => {
+    await fc.assert(
+      fc.property(jobs, lines, (of, written) => {
+        const found = plan(of, written)
+        const placedSlots = found.place.map(({ slot }) => slot)
+        assert.is(new Set(placedSlots).size, placedSlots.length)
+        assert.ok(
+          [...placedSlots, ...found.replace.map(({ slot }) => slot)].every(
+            (slot) => slot < of.count,
+          ),
+        )
+        const live = written
+          .map(placed)
+          .filter((each) => ['pending', 'starting', 'running'].includes(each.body.state))
+          .filter((each) => each.member !== 'dead')
+        for (const each of live)
+          assert.not(placedSlots.includes(each.body.slot), 'a live one is there')
+        const buckets = [
+          ...placedSlots,
+          ...found.replace.map(({ slot }) => slot),
+          ...found.keep.map(({ body }) => body.slot),
+          ...found.wait.map(({ slot }) => slot),
+          ...found.complete,
+        ]
+        assert.is(new Set(buckets).size, buckets.length)
+        assert.ok(found.replace.length <= of.spec.update.parallel)
+      }),
+      { numRuns: 2000 },
+    )
+  },
+)
 
 // The loser's host may have judged by a record that has changed since, such as a drain of the winner's node.
 rules('duplicates are judged again when the record of the winner counts as confirmed', () => {

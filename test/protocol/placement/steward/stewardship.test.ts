@@ -27,8 +27,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   }),
 )
 
-stewards('what is told as gained and lost adds up to what a look at every job finds', () => {
-  fc.assert(
+stewards('what is told as gained and lost adds up to what a look at every job finds', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const stewardship = new Stewardship('m1')
       const jobs = new Set<string>()

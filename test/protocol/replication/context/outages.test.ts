@@ -396,8 +396,8 @@ function winners(cluster: Replicas): Map<string, unknown> {
 
 absence(
   'whatever is cut, crashes and heals within their time: deletions hold, and are forgotten',
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(acts, fc.nat({ max: 1000 }), (list, seed) => {
         // 30 acts of 3 s at most: no one is away for more than 90 of 100 s.
         const cluster = new Replicas({
@@ -431,30 +431,33 @@ absence(
   },
 )
 
-absence('whoever is away for long, off or alone: what the others deleted stays deleted', () => {
-  fc.assert(
-    fc.property(acts, fc.boolean(), fc.nat({ max: 1000 }), (list, isOff, seed) => {
-      const cluster = start(names, seed)
-      for (let job = 0; job <= 4; job++) write(cluster, names[job % 4]!, `j${job}`, 'first')
-      cluster.advance(3000)
-      if (isOff) cluster.crash('m4')
-      else isolate(cluster, 'm4')
-      const others = list.filter((act) => act.type === 'write' || act.type === 'delete')
-      perform(
-        cluster,
-        others.map((act) => ({ ...act, member: act.member % 3, waitMs: 100 })),
-      )
-      settle3(cluster)
-      cluster.advance(ttl + 15_000)
-      const expected = jobsOf(cluster, 'm1')
-      if (isOff) cluster.restart('m4')
-      else rejoin(cluster, 'm4')
-      settle(cluster)
-      for (const name of names) assert.equal(jobsOf(cluster, name), expected, name)
-    }),
-    { numRuns: 40 },
-  )
-})
+absence(
+  'whoever is away for long, off or alone: what the others deleted stays deleted',
+  async () => {
+    await fc.assert(
+      fc.property(acts, fc.boolean(), fc.nat({ max: 1000 }), (list, isOff, seed) => {
+        const cluster = start(names, seed)
+        for (let job = 0; job <= 4; job++) write(cluster, names[job % 4]!, `j${job}`, 'first')
+        cluster.advance(3000)
+        if (isOff) cluster.crash('m4')
+        else isolate(cluster, 'm4')
+        const others = list.filter((act) => act.type === 'write' || act.type === 'delete')
+        perform(
+          cluster,
+          others.map((act) => ({ ...act, member: act.member % 3, waitMs: 100 })),
+        )
+        settle3(cluster)
+        cluster.advance(ttl + 15_000)
+        const expected = jobsOf(cluster, 'm1')
+        if (isOff) cluster.restart('m4')
+        else rejoin(cluster, 'm4')
+        settle(cluster)
+        for (const name of names) assert.equal(jobsOf(cluster, name), expected, name)
+      }),
+      { numRuns: 40 },
+    )
+  },
+)
 
 function settle3(cluster: Replicas): void {
   const roots = () => new Set(['m1', 'm2', 'm3'].map((name) => cluster.replica(name).root()))

@@ -56,8 +56,8 @@ ranges('a set has exactly what was added, in any order and after a restart', () 
   }
 })
 
-ranges('any bytes are refused, or give ranges that can be stored', () => {
-  fc.assert(
+ranges('any bytes are refused, or give ranges that can be stored', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       const set = new RangeSet([])
       for (const range of unpackRanges(bytes) ?? []) set.add(range)

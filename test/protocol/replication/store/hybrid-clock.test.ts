@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { millisOf, stampAt } from '../../../../protocol/base/id.ts'
@@ -72,8 +72,8 @@ for (const [name, acts, last] of table) {
   })
 }
 
-test('stamps only grow, whatever the wall clock does', () => {
-  fc.assert(
+test('stamps only grow, whatever the wall clock does', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(2_000_000_000_000)), (clockReadings) => {
       const clock = new HybridClock()
       let last = -1

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { hashName } from '../../../../protocol/base/hash.ts'
@@ -68,8 +68,8 @@ test('the same items at another depth are not the same node: they split by anoth
   }
 })
 
-test('every node says what a plain list would', () => {
-  fc.assert(
+test('every node says what a plain list would', async () => {
+  await fc.assert(
     fc.property(items, fc.array(path, { maxLength: 5 }), (list, others) => {
       const tree = build(list)
       assert.is(tree.root(), xor(list))
@@ -99,8 +99,8 @@ test('every node says what a plain list would', () => {
   )
 })
 
-test('what was removed might never have been there', () => {
-  fc.assert(
+test('what was removed might never have been there', async () => {
+  await fc.assert(
     fc.property(items, fc.nat(150), (list, kept) => {
       const tree = build(list)
       for (const each of list.slice(kept)) tree.remove(each)
@@ -114,8 +114,8 @@ test('what was removed might never have been there', () => {
   )
 })
 
-test('a walk can be taken up anywhere', () => {
-  fc.assert(
+test('a walk can be taken up anywhere', async () => {
+  await fc.assert(
     fc.property(items, item, fc.nat(3), (list, from, digits) => {
       const tree = build(list)
       for (const path of ['', pathOf(from.place, digits), '8'])
@@ -130,8 +130,8 @@ test('a walk can be taken up anywhere', () => {
   )
 })
 
-test('hashes survive the wire', () => {
-  fc.assert(
+test('hashes survive the wire', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(word, word)),
       fc.array(word, { minLength: 32, maxLength: 32 }),
@@ -145,8 +145,8 @@ test('hashes survive the wire', () => {
   )
 })
 
-test('broken lists of hashes are taken as far as they go', () => {
-  fc.assert(
+test('broken lists of hashes are taken as far as they go', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 140 }), (bytes) => {
       assert.is(unpackChildren(bytes).length, 32)
       assert.is(unpackNames(bytes).length, Math.floor(bytes.length / 8))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { limits } from '../../../../protocol/base/limits.ts'
@@ -67,7 +67,7 @@ function oracle(records: readonly ReplicaRecord[]): Map<string, ReplicaRecord[]>
   return byKey
 }
 
-const shuffles = fc.infiniteStream(fc.nat(1_000_000))
+const shuffles = fc.iterator(fc.nat(1_000_000), { minLength: Infinity })
 
 function shuffled<T>(list: readonly T[], draws: Iterator<number>): T[] {
   return list
@@ -76,8 +76,8 @@ function shuffled<T>(list: readonly T[], draws: Iterator<number>): T[] {
     .map(({ each }) => each)
 }
 
-test('holds the greatest records of each key, and counts them', () => {
-  fc.assert(
+test('holds the greatest records of each key, and counts them', async () => {
+  await fc.assert(
     fc.property(writes, (list) => {
       const records = recordsOf(list)
       const map = joinAll(new RecordMap(), records)
@@ -94,11 +94,11 @@ test('holds the greatest records of each key, and counts them', () => {
   )
 })
 
-test('replicas with trims are equal once they have compared, and keep the two newest versions', () => {
+test('replicas with trims are equal once they have compared, and keep the two newest versions', async () => {
   const trims = fc.array(fc.record({ author, stamp: fc.nat(12), upTo: fc.nat(12) }), {
     maxLength: 5,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(writes, trims, shuffles, (list, orders, draws) => {
       const ofTrims = orders.map(({ author, stamp, upTo }) => ({
         author,
@@ -125,8 +125,8 @@ test('replicas with trims are equal once they have compared, and keep the two ne
   )
 })
 
-test('the lists of keys follow each change', () => {
-  fc.assert(
+test('the lists of keys follow each change', async () => {
+  await fc.assert(
     fc.property(writes, (list) => {
       const map = new RecordMap()
       for (const record of recordsOf(list)) {
@@ -138,8 +138,8 @@ test('the lists of keys follow each change', () => {
   )
 })
 
-test('join is commutative, associative and idempotent', () => {
-  fc.assert(
+test('join is commutative, associative and idempotent', async () => {
+  await fc.assert(
     fc.property(writes, shuffles, fc.nat(60), (list, draws, cut) => {
       const records = recordsOf(list)
       const one = joinAll(new RecordMap(), records)
@@ -156,8 +156,8 @@ test('join is commutative, associative and idempotent', () => {
   )
 })
 
-test('roots are equal exactly when contents are', () => {
-  fc.assert(
+test('roots are equal exactly when contents are', async () => {
+  await fc.assert(
     fc.property(writes, writes, (one, other) => {
       const records = recordsOf([...one, ...other])
       const a = joinAll(new RecordMap(), records.slice(0, one.length))
@@ -237,8 +237,8 @@ function recordsOfLives(acts: { act: string; allocation: number }[]) {
   return { records, over, listedAt: written.findLast(({ key }) => kinds.kept.isKindOf(key))?.stamp }
 }
 
-test('what is not on the last list of its author is gone, in whatever order all of it comes', () => {
-  fc.assert(
+test('what is not on the last list of its author is gone, in whatever order all of it comes', async () => {
+  await fc.assert(
     fc.property(lives, shuffles, fc.nat(60), (acts, draws, cut) => {
       const { records, over, listedAt = -1 } = recordsOfLives(acts)
       const one = joinAll(new RecordMap(), records)
@@ -257,8 +257,8 @@ test('what is not on the last list of its author is gone, in whatever order all 
   )
 })
 
-test('with tombstones expired, members agree whether or not they still hold them', () => {
-  fc.assert(
+test('with tombstones expired, members agree whether or not they still hold them', async () => {
+  await fc.assert(
     fc.property(writes, shuffles, fc.nat(12), (list, draws, expired) => {
       const records = recordsOf(list)
       const before = joinAll(new RecordMap(), records)

@@ -4,8 +4,8 @@ import { createReadStream } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import type Docker from 'dockerode'
 import PQueue from 'p-queue'
-import { pack } from 'tar-stream'
 import { registryUnavailable } from '../../../../../protocol/placement/tasks/task-answers.ts'
+import { tarOf } from '../../../../base/archive/tar.ts'
 import {
   type ImageAccess,
   type ImageFacts,
@@ -146,9 +146,7 @@ export class Images {
   idle(): Promise<string> {
     return this.#provide('starling-network:1', async (name) => {
       const { Arch } = readVersion(await ask('network-failed', this.#docker.version()))
-      const archive = pack()
-      archive.entry({ name: idleCommand.slice(1), mode: 0o555 }, idleProgram(Arch))
-      archive.finalize()
+      const archive = tarOf([[{ name: idleCommand.slice(1), mode: 0o555 }, idleProgram(Arch)]])
       await ask('network-failed', this.#docker.importImage(archive, name).then(text))
     })
   }

@@ -40,7 +40,7 @@ export async function findBegin(log: TaskLog, wanted: Wanted): Promise<Begin> {
 /** The last moment before a time. */
 async function lastBefore(log: TaskLog, time: number): Promise<Moment> {
   let before = log.moments.first
-  for (let cursor = log.moments.start; ; ) {
+  for (let cursor = log.moments.start; ;) {
     const { moments, next } = await log.moments.read(cursor)
     const after = moments.findIndex((moment) => moment.time >= time)
     before = (after < 0 ? moments.at(-1) : moments[after - 1]) ?? before

@@ -76,7 +76,7 @@ export class Agent {
 
   /** Runs the controllers until they write nothing more. */
   async collect(): Promise<void> {
-    for (let quiet = 0; quiet < 3; ) {
+    for (let quiet = 0; quiet < 3;) {
       const before = this.backend.view().digest()
       await this.controllers.run()
       this.#cluster.settle()

@@ -1,5 +1,5 @@
 /** What the fields of a workload become, and which changes replace its pods. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { podNameOf } from '../../../../../node/compat/kubernetes/translate/names.ts'
@@ -266,7 +266,7 @@ workloads('a container gets the variables and arguments that it would get in Kub
   assert.is(start.spec.docker!.hostname, pod)
 })
 
-workloads('any bytes of a Secret come back, in as many parts as they need', () => {
+workloads('any bytes of a Secret come back, in as many parts as they need', async () => {
   const bytes = fc.oneof(
     fc.uint8Array(),
     fc.string({ unit: 'grapheme' }).map((text) => Buffer.from(text.repeat(700))),
@@ -282,7 +282,7 @@ workloads('any bytes of a Secret come back, in as many parts as they need', () =
       data['Key.1'],
     )
   })
-  fc.assert(law, { numRuns: 30 })
+  await fc.assert(law, { numRuns: 30 })
   const large = (length: number) =>
     settingsOf({ kind: 'ConfigMap', metadata: { name: 'a' }, data: { a: 'x'.repeat(length) } })
   const { variables } = large(40_000)
@@ -293,7 +293,7 @@ workloads('any bytes of a Secret come back, in as many parts as they need', () =
   assert.is(large(2_000_000).refusals[0]!.path, 'data')
 })
 
-workloads('whatever stands in a field, there is a job or a refusal', () => {
+workloads('whatever stands in a field, there is a job or a refusal', async () => {
   const ofPod = [
     'volumes',
     'affinity',
@@ -319,7 +319,7 @@ workloads('whatever stands in a field, there is a job or a refusal', () => {
     const { job, refusals } = translate({ pod, container })
     return (job === undefined) === refusals.length > 0
   })
-  fc.assert(law)
+  await fc.assert(law)
 })
 
 workloads('a job that is shown as a workload becomes the same job again', () => {

@@ -107,7 +107,7 @@ packets('nobody is sent much more than it takes, whatever it asks for', () => {
   }
 })
 
-packets('no packet breaks anything, and each reply can be read', () => {
+packets('no packet breaks anything, and each reply can be read', async () => {
   const base = query('web.service.starling', 'A', edns())
   const change = fc.tuple(fc.nat(base.length - 1), fc.nat(255))
   const changed = fc.array(change, { maxLength: 6 }).map((changes) => {
@@ -118,7 +118,7 @@ packets('no packet breaks anything, and each reply can be read', () => {
   const noise = fc
     .uint8Array({ maxLength: 80 })
     .map((tail) => Buffer.concat([base.subarray(0, headerLength), tail]))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(changed, noise), fc.nat(base.length), (bytes, cut) => {
       for (const packet of [bytes, bytes.subarray(0, cut)]) {
         const answer = responder.answer(packet, 'shop', true)

@@ -110,7 +110,7 @@ const writes = fc.array(
 )
 test('the last lines are the end of all lines, and streams are parts of the whole', () =>
   fc.assert(
-    fc.asyncProperty(writes, fc.nat(12), (all, tail) =>
+    fc.property(writes, fc.nat(12), (all, tail) =>
       withLog(async ({ log, write, reopen }) => {
         for (const { text, stream } of all) write(text, stream)
         const written = all.map(({ text }) => text).join('')
