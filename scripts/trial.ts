@@ -68,7 +68,7 @@ dcos: the command line of DC/OS, Prometheus, and libraries for Python and JavaSc
   also tries that with haproxy. $ONLY selects parts by a pattern.
 mesos: frameworks in Python, JavaScript and Java run tasks on three machines, and the agent that holds their streams is
   killed. Then a framework and the work of five other doors fill one cluster, within quotas. It needs root, docker,
-  kubectl, Chromium, a built console, curl, micromamba, pip, mvn and Java 17. It keeps the clients in
+  kubectl, Chromium, a built console, curl, micromamba, pip, mvn and Java 25. It keeps the clients in
   .starling/clients/. $ONLY selects among failover and mixed by a pattern.
 compose: a Compose stack is built, runs on two machines, is changed and is taken down. It needs root and docker.
 imports: a Compose stack and converted Nomad jobs use project files, consent, bound ports, networks, shared directories

@@ -38,7 +38,7 @@ const trials: { readonly [name: string]: Trial } = {
   postgres: {
     options: '--set replicas=1 --set disk=1024 --set memory=256',
     upgrade: '--set connections=120',
-    library: 'psycopg[binary]==3.3.9',
+    library: 'psycopg[binary]==3.3.11',
     hasPrimary: true,
     secret: 'postgres-password',
     further: {

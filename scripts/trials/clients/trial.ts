@@ -10,7 +10,7 @@ const forJavaScript = '@kubernetes/client-node'
 
 function installClients() {
   const pip = ['python3', '-m', 'pip', 'install', '--quiet', ...forPython, '--target']
-  const npm = ['npm', 'install', '--ignore-scripts', `${forJavaScript}@2.0.2`, '--prefix']
+  const npm = ['npm', 'install', '--ignore-scripts', `${forJavaScript}@2.0.3`, '--prefix']
   const modules = installed('javascript', (directory) => [...npm, directory])
   const each = (name: string, versions: string[]) =>
     new Map(versions.map((version) => [version, fromConda(name, version)]))

@@ -87,7 +87,7 @@ const hdfs: UpgradedService = {
 const postgres: UpgradedService = {
   options: { disk: 512, replicas: 2 },
   versions: ['18.4', '18.6'],
-  library: 'psycopg[binary]==3.3.9',
+  library: 'psycopg[binary]==3.3.11',
   endsSessions: true,
   alert: /instance \d is down/,
   async checkUpgraded(bed) {

@@ -11,7 +11,7 @@ import { fromConda, installed } from '../clients/bed.ts'
 import { candidates, type LeaderBed, terminate } from './bed.ts'
 import { type Pair, Terms } from './terms.ts'
 
-const packages = ['patroni[kubernetes]==4.1.0', 'psycopg2-binary==2.9.10']
+const packages = ['patroni[kubernetes]==4.1.6', 'psycopg2-binary==2.9.13']
 /** PostgreSQL does not run as root. */
 const nobody = 65534
 const probeEveryMs = 250
@@ -34,7 +34,7 @@ export class Patronis implements Pair {
   readonly terms = new Terms()
   readonly leaseMs = clusterSettings.ttl * 1000
   readonly #postgres = fromConda('postgresql', '17.6')
-  readonly #python = join(fromConda('python', '3.12'), 'python3')
+  readonly #python = join(fromConda('python', '3.15'), 'python3')
   readonly #modules = installed('patroni-4.1.0', (directory) => {
     return [this.#python, '-m', 'pip', 'install', '--quiet', ...packages, '--target', directory]
   })

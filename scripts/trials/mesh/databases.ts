@@ -34,7 +34,7 @@ export async function tryDatabases(bed: MeshBed): Promise<void> {
     p1,
     'install postgres --set replicas=1 --set disk=1024 --set memory=256 --wait --timeout 10m',
   )
-  await step('PostgreSQL', () => write(bed, 'postgres', 'psycopg[binary]==3.3.9', password))
+  await step('PostgreSQL', () => write(bed, 'postgres', 'psycopg[binary]==3.3.11', password))
   await step('PostgreSQL has streaming replicas', async () => {
     const query = "select count(*) from pg_stat_replication where state = 'streaming'"
     const count = async (): Promise<string> =>

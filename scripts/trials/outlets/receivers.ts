@@ -38,7 +38,7 @@ export class Receivers {
 
   constructor() {
     const [secret, other] = [0, 1].map(() => `whsec_${randomBytes(32).toString('base64')}`)
-    const pip = ['python3', '-m', 'pip', 'install', '-q', 'standardwebhooks==1.1.0', '--target']
+    const pip = ['python3', '-m', 'pip', 'install', '-q', 'standardwebhooks==1.4.2', '--target']
     const library = installed('standardwebhooks', (directory) => [...pip, directory])
     const hook = ['python3', join(import.meta.dirname, 'hook.py'), '9000', secret!]
     this.#commands = {

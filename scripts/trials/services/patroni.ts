@@ -15,7 +15,7 @@ import {
   say,
 } from './bed.ts'
 
-const packages = ['patroni[kubernetes]==4.1.0', 'psycopg2-binary==2.9.10']
+const packages = ['patroni[kubernetes]==4.1.6', 'psycopg2-binary==2.9.13']
 const labels = { application: 'patroni', 'cluster-name': 'db' }
 const services = ['db', 'db-primary']
 
@@ -58,7 +58,7 @@ function settingsFor(postgres: string): object {
 }
 
 function statefulSet(postgres: string): object {
-  const python = join(fromConda('python', '3.12'), 'python3')
+  const python = join(fromConda('python', '3.15'), 'python3')
   const modules = installed('patroni-4.1.0', (directory) => {
     return [python, '-m', 'pip', 'install', '--quiet', ...packages, '--target', directory]
   })
