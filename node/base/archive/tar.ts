@@ -11,7 +11,7 @@ export type WholeEntry = readonly [header: Headers, content?: Uint8Array | strin
 /** Returns an archive of entries that are already in memory. */
 export function tarOf(entries: Iterable<WholeEntry>): Readable {
   const archive = pack()
-  for (const [header, content = ''] of entries) archive.entry(header as Header, content)
+  for (const [header, content = ''] of entries) addWhole(archive, header as Header, content)
   archive.finalize()
   return outputOf(archive)
 }
@@ -42,9 +42,9 @@ export class TarWriter {
     } as Header
     await new Promise<void>((resolve, reject) => {
       const then = (error?: Error | null): void => (error ? reject(error) : resolve())
-      if (!header.size) this.#archive.entry(entry, '', then)
+      if (!header.size) addWhole(this.#archive, entry, '', then)
       else if (header.size <= smallBytes && Symbol.iterator in content)
-        this.#archive.entry(entry, Buffer.concat([...content]), then)
+        addWhole(this.#archive, entry, Buffer.concat([...content]), then)
       else pipeline(content, this.#archive.entry(entry, then)).catch(reject)
     })
     // The library does not wait for a slow reader after a directory or a link.
@@ -54,6 +54,16 @@ export class TarWriter {
   finish(): void {
     this.#archive.finalize()
   }
+}
+
+/** An entry repeats the error of its archive, which would end the process if nothing listened. */
+function addWhole(
+  archive: Pack,
+  header: Header,
+  content: Uint8Array | string,
+  then?: (error?: Error | null) => void,
+): void {
+  archive.entry(header, content, then).on('error', () => undefined)
 }
 
 function outputOf(archive: Pack): PassThrough {

@@ -222,7 +222,10 @@ e2e('a copy fails with its task, and leaves no half of a file', async () => {
 
   const { child, ended } = begin('-', `web#${far}:`)
   const archive = pack()
-  archive.entry({ name: 'half', size: 1e9 }).write(Buffer.alloc(1e6))
+  archive
+    .entry({ name: 'half', size: 1e9 })
+    .on('error', () => undefined)
+    .write(Buffer.alloc(1e6))
   archive.pipe(child.stdin!.on('error', () => undefined))
   await until(() => unfinished(work[far]!).length > 0, 'it is under way', boundMs)
   await killTask()

@@ -99,7 +99,10 @@ testDocker(
       const archive = new PassThrough()
       const tar = pack()
       tar.entry({ name: 'whole' }, 'x')
-      tar.entry({ name: 'half', size: 1e8 }).write(Buffer.alloc(1e6))
+      tar
+        .entry({ name: 'half', size: 1e8 })
+        .on('error', () => undefined)
+        .write(Buffer.alloc(1e6))
       tar.pipe(archive)
       return { archive, copied: runtime.copyTo(main('a'), { path: '/tmp', as: 'into', archive }) }
     }
