@@ -33,6 +33,7 @@ interface Server extends ReturnType<ReturnType<typeof circuitRelayServer>> {
 interface Client extends Transport {
   onStop(stream: Stream, connection: Connection): Promise<void>
   readonly reservationStore: {
+    start(): void
     addRelay(relay: PeerId, type: 'configured'): Promise<unknown>
     cancelReservations(): void
   }
@@ -62,6 +63,7 @@ export class Circuits {
       reservationConcurrency: relayLimits.candidates,
       reservationCompletionTimeout: timing.reserveMs,
     })(components) as Client
+    this.#client.reservationStore.start()
     this.#limitBuffers()
   }
 
