@@ -36,6 +36,8 @@ export async function parseEntries(
   })
   try {
     await feed(parser as unknown as Writable)
+    // Without end blocks the parser finishes before the last entry is handled.
+    await visited
   } finally {
     // It still tidies up if the archive has broken off.
     await visited?.catch(() => undefined)

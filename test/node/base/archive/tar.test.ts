@@ -72,4 +72,15 @@ test('an archive that ends within an entry fails, whether that entry is read or 
     assert.instance(await readEntries(Readable.from([half]), visit).catch((error) => error), Error)
 })
 
+test('the last entry can fail an archive that has no end blocks', async () => {
+  const unended = (await buffer(tarOf([[{ name: 'a', type: 'directory' }]]))).subarray(0, 512)
+  const refuse = async (_, entry) => {
+    await text(entry)
+    await nextTurn()
+    throw new Error('refused')
+  }
+  const failure = await readEntries(Readable.from([unended]), refuse).catch((error) => error)
+  assert.is(failure?.message, 'refused')
+})
+
 test.run()
