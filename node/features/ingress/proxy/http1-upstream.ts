@@ -97,7 +97,8 @@ type Controller = Dispatcher.DispatchController
 class Handler implements Dispatcher.DispatchHandler {
   #listener: AnswerListener | undefined
   #controller: Controller | undefined
-  #status = 0
+  /** The bytes of the body that are still to come. It is NaN while that is unknown. */
+  #remaining = Number.NaN
   readonly #resume = () => this.#controller?.resume()
 
   constructor(listener: AnswerListener) {
@@ -114,11 +115,13 @@ class Handler implements Dispatcher.DispatchHandler {
   }
 
   onResponseStart(_: Controller, status: number, headers: Headers): void {
-    this.#status = status
-    if (status >= 200) this.#listener?.onHead(status, headers, false)
+    if (status < 200) return
+    this.#remaining = status === 204 || status === 304 ? 0 : Number(headers['content-length'])
+    this.#listener?.onHead(status, headers, false)
   }
 
   onResponseData(controller: Controller, chunk: Buffer): void {
+    this.#remaining -= chunk.length
     if (this.#listener?.onData(chunk, this.#resume) === false) controller.pause()
   }
 
@@ -133,8 +136,8 @@ class Handler implements Dispatcher.DispatchHandler {
   }
 
   onResponseError(_: Controller, error: Error): void {
-    // Such an answer may tell the length of the body that it does not have, which undici takes for an error.
-    if (this.#status === 304 || this.#status === 204) return void this.#finish()?.onEnd(undefined)
+    // undici fails some complete answers: a 204 or 304 with a length, and a length with trailing spaces.
+    if (this.#remaining === 0) return void this.#finish()?.onEnd(undefined)
     const unsent = error === unreachable ? 'unreachable' : 'refused'
     queueMicrotask(() =>
       this.#finish()?.onFailure(this.#controller === undefined ? unsent : 'broken'),

@@ -90,6 +90,17 @@ proxy(
   },
 )
 
+proxy('a length with trailing spaces ends the answer, and a short body does not', async () => {
+  for (const [length, outcome] of [
+    ['2  ', 'nothing'],
+    ['3  ', 'ECONNRESET'],
+  ]) {
+    const answer = `HTTP/1.1 200 OK\r\nContent-Length: ${length}\r\n\r\nhi`
+    route(rule('*', [await serving((request) => request.socket.end(answer))]))
+    assert.is(await failsWith(ask(http, 'a/')), outcome)
+  }
+})
+
 proxy('any request waits for an instance that takes a connection', async () => {
   route(rule('*', [at(2)]))
   const arrived = once(requests, 'request')
