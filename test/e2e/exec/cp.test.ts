@@ -221,7 +221,7 @@ e2e('a copy fails with its task, and leaves no half of a file', async () => {
   assert.is(code, 1)
 
   const { child, ended } = begin('-', `web#${far}:`)
-  const archive = pack()
+  const archive = pack().on('error', () => undefined)
   archive
     .entry({ name: 'half', size: 1e9 })
     .on('error', () => undefined)

@@ -1,5 +1,6 @@
 /** Folders at work on the command line: a word that ends with `/` is a folder. */
 import { PassThrough } from 'node:stream'
+import { text } from 'node:stream/consumers'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { isConfirmed } from '../../../node/cli/confirm.ts'
@@ -122,7 +123,7 @@ folders('a person at a terminal is asked first', async () => {
     const answered = isConfirmed('a plan\n', 'Delete?', { input, output })
     input.write(typed)
     assert.is(await answered, isYes, JSON.stringify(typed))
-    assert.match(String(output.read()), /^a plan\n.*Delete\? \[y\/N\] /s)
+    assert.match(await text(output.end()), /^a plan\n.*Delete\? \[y\/N\] /s)
   }
 })
 

@@ -65,7 +65,7 @@ streams('100 MB arrive whole, and the other half stays open', async () => {
   const [ours, theirs] = await pair()
   const sent = digest(source(100))
   const [received] = await Promise.all([
-    digest(theirs),
+    digest(theirs.iterator({ destroyOnReturn: false })),
     pipeline(source(100), ours, { end: true }).catch(() => {}),
     (async () => {
       await new Promise((resolve) => theirs.once('end', resolve))

@@ -97,7 +97,7 @@ testDocker(
     await runtime.start(containerStart(sleeper))
     const begin = () => {
       const archive = new PassThrough()
-      const tar = pack()
+      const tar = pack().on('error', () => undefined)
       tar.entry({ name: 'whole' }, 'x')
       tar
         .entry({ name: 'half', size: 1e8 })
