@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { misspelt } from '../../../protocol/base/nearest.ts'
 import { readTextFile } from '../../base/decode-text.ts'
+import { http } from '../../base/http.ts'
 import { Slices } from '../../base/slices.ts'
 import { checkPackage, type Package, PackageFailure, yamlOf } from './package.ts'
 
@@ -148,7 +149,10 @@ async function download(url: string): Promise<string> {
   const answer = await fetch(url, { signal: AbortSignal.timeout(answerMs) }).catch((error) => {
     throw new PackageFailure(`${url} cannot be reached: ${error.cause?.message ?? error.message}`)
   })
-  if (!answer.ok) throw new PackageFailure(`${url} answers ${answer.status} ${answer.statusText}`)
+  if (!answer.ok)
+    throw new PackageFailure(
+      `${url} answers ${answer.status} ${http.STATUS_CODES[answer.status] ?? ''}`,
+    )
   const written = await answer.text()
   if (written.length > bytesMax) throw new PackageFailure(`${url} is too large for a package`)
   return written

@@ -1,6 +1,6 @@
 /**
  * The times of a cron expression. This is the only file of `protocol/` that uses the library croner, and with it the
- * time zones of the runtime. All times are given, so the same ones always come out, on any machine.
+ * time zones of the runtime. All times are given, so the result depends only on its time zone data.
  *
  * Decision: of the ways in which croner can treat the changes of the hour, `no-wildcard` is the one of cron itself.
  */
