@@ -128,7 +128,8 @@ export const libp2pAttacks: readonly Attack[] = [
     name: 'a flood of DHT entries',
     isHeavy: true,
     run(a) {
-      const entry = (n: number) => provider(a, serviceKey(`s${n}`).bytes, [loopbackPort(1)])
+      const entry = (n: number) =>
+        provider(a, serviceKey(`s${n}`).multihash.bytes, [loopbackPort(1)])
       const some = (i: number) => Buffer.concat(times(50, (k) => entry(i * 50 + k)))
       return a.isCounted('dht-full', () => dhtFlood(a, some))
     },
@@ -138,7 +139,7 @@ export const libp2pAttacks: readonly Attack[] = [
     isHeavy: true,
     run(a) {
       const addresses = (i: number) => times(2000, (k) => loopbackPort(i * 2000 + k))
-      const entry = (i: number) => provider(a, serviceKey('s').bytes, addresses(i))
+      const entry = (i: number) => provider(a, serviceKey('s').multihash.bytes, addresses(i))
       return a.isCounted('dht-full', () => dhtFlood(a, entry))
     },
   },

@@ -18,7 +18,7 @@ interface Request {
 
 interface Server {
   onIncomingStream(stream: Stream, connection: Connection): Promise<void>
-  handleMessage(peer: PeerId, request: Request): Promise<unknown>
+  handleMessage(peer: PeerId, request: Request, options?: object): Promise<unknown>
 }
 
 /** Agents store no values. */
@@ -47,12 +47,12 @@ export function guardDht(dht: unknown, peers: Peers, counters: Counters): void {
     })
     return onIncomingStream.call(server, stream, connection)
   }
-  server.handleMessage = async (peer, request) => {
+  server.handleMessage = async (peer, request, options) => {
     const [member, now] = [peer.toString(), performance.now()]
     const { type, key = new Uint8Array(0), providers } = request
     if (!served.has(type) || key.length > keyBytesMax) throw refusal('dht-refused')
     if (!peers.of(member).dhtRequests.take(1, now)) throw refusal('over-allowance')
-    if (type !== 'ADD_PROVIDER') return await handleMessage.call(server, peer, request)
+    if (type !== 'ADD_PROVIDER') return await handleMessage.call(server, peer, request, options)
     if (!entries.admits(member, key, now)) throw refusal('dht-full')
     const isKept = (address: Uint8Array) =>
       address.length <= addressBytesMax && addresses.admits(member, address, now)
@@ -61,7 +61,7 @@ export function guardDht(dht: unknown, peers: Peers, counters: Counters): void {
       if (multiaddrs.length < all.length) counters.drop('dht-full')
       return { id, multiaddrs }
     })
-    return await handleMessage.call(server, peer, { ...request, providers: kept })
+    return await handleMessage.call(server, peer, { ...request, providers: kept }, options)
   }
 }
 
