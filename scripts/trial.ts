@@ -41,7 +41,8 @@ peers: a member that holds the key attacks an agent in many ways. It fails if th
   task, is declared dead or hears of no new job afterwards. It needs Linux. $ONLY selects attacks by a pattern.
 install: a release is made and linted. Its files are installed, upgraded and removed in machines with Debian,
   one of them virtual. It needs root, what release.ts needs, systemd-nspawn, qemu-system-x86_64, qemu-aarch64-static,
-  rpm, dockerd, docker-compose, ansible-playbook, dpkg-scanpackages, shellcheck, lintian, ansible-lint and terraform.
+  rpm, dockerd, docker-compose 2 or later, ansible-playbook, dpkg-scanpackages, shellcheck, lintian, ansible-lint and
+  terraform.
   $ONLY selects parts by a pattern, and with $REUSE set it takes the releases of the last trial.
 install-ubuntu: the same with the deb on Ubuntu 24.04. It needs root, what release.ts needs, systemd-nspawn, mmdebstrap,
   and Ubuntu's keys in /usr/share/keyrings/ubuntu-archive-keyring.gpg.

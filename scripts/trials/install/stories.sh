@@ -121,7 +121,7 @@ story_single_file() {
   mount --bind -o ro /usr /usr
   mkdir -p /opt/bin
   inventory >before
-  check 'the file runs as it is' prints '^0.0.1$' env XDG_CACHE_HOME=/trial/cache 0.0.1/*-x64.run version
+  check 'the file runs as it is' prints $'^0.0.1\ncommit ' env XDG_CACHE_HOME=/trial/cache 0.0.1/*-x64.run version
   mkdir damaged && cp 0.0.1/SHA256SUMS damaged/ && echo exit >"damaged/$(basename 0.0.1/*-x64.run)"
   check 'a damaged file is refused' refuses checksum sh 0.0.1/install.sh --format run --from damaged
   check 'an unknown setting is refused' refuses 'no option --lisen' sh 0.0.1/install.sh --format run --lisen x
