@@ -32,7 +32,10 @@ export class EventStream<Event> {
   send(event: Event): void {
     if (!this.isOpen) return
     const record = recordOf(this.#codec.encode(event, this.#type))
+    // Without this, Node.js merges all writes of one tick into one chunk.
+    this.#response.cork()
     push(this.#response, record, unsentBytesMax)
+    this.#response.uncork()
   }
 
   /** Ends the stream behind the events that were sent. */

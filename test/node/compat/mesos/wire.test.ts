@@ -1,4 +1,6 @@
+import { connect } from 'node:net'
 import { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
 import * as fc from 'fast-check'
 import { fastify } from 'fastify'
 import { suite } from 'uvu'
@@ -147,6 +149,23 @@ wire('a stream takes one event of any size, and is cut when its client is far be
   await fetch(url, { method: 'POST' }).catch(() => {})
   await app.close()
   assert.equal(areOpen, [true, true, true, true, false])
+})
+
+wire('events that are sent together are separate HTTP chunks', async () => {
+  const app = fastify()
+  app.post('/', (_, reply) => {
+    const stream = new EventStream(reply, schedulerEvents)
+    for (let i = 0; i < 3; i++) stream.send({ type: 'HEARTBEAT' })
+    stream.end()
+    return reply
+  })
+  const { port } = new URL(await app.listen({ host: '127.0.0.1', port: 0 }))
+  const socket = connect(Number(port), '127.0.0.1')
+  socket.write('POST / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n')
+  const answer = await text(socket)
+  await app.close()
+  const chunk = '17\r\n20\n{"type":"HEARTBEAT"}\r\n'
+  assert.is(answer.slice(answer.indexOf('\r\n\r\n') + 4), `${chunk.repeat(3)}0\r\n\r\n`)
 })
 
 wire.run()
