@@ -77,8 +77,15 @@ export class SilenceWatch {
       if (before.meshHost !== undefined && before.meshHost !== now.meshHost)
         this.#hooks.onLost((each) => each.node === id && isOnMesh(each, before))
     }
-    for (const [id, node] of Object.entries(this.#listed))
-      if (!Object.hasOwn(nodes, id)) this.#unlisted.set(id, node)
+    for (const [id, node] of Object.entries(this.#listed)) {
+      if (Object.hasOwn(nodes, id)) continue
+      this.#unlisted.set(id, node)
+      // The kernel of a frozen agent keeps its connections open, so a watch there would wait forever.
+      if (node.apiPort !== undefined)
+        this.#hooks.onLost(
+          (each) => each.node === id && each.host === node.host && each.port === node.apiPort,
+        )
+    }
     for (const id of this.#silent.keys()) if (!Object.hasOwn(nodes, id)) this.#silent.delete(id)
     this.#self = self
     this.#sitePatienceMs = sitePatienceMs

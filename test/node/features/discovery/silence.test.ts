@@ -75,4 +75,25 @@ silence(
   },
 )
 
+silence(
+  'connections to the API of an agent end when it is down, and those to its tasks stay',
+  () => {
+    const instances = ['frozen', 'healthy'].flatMap((node) =>
+      [4600, 8080].map((port) => ({ node, host, port })),
+    )
+    const lost = []
+    const watch = new SilenceWatch({
+      connected: async () => [],
+      onLost: (isLost) => lost.push(...instances.filter(isLost)),
+      onChanged: () => undefined,
+    })
+    const [frozen, healthy] = ['frozen', 'healthy'].map((name) => ({ name, host, apiPort: 4600 }))
+    watch.update({ nodes: { frozen, healthy } })
+    watch.update({ nodes: { frozen: { ...frozen, isSuspect: true }, healthy } })
+    assert.equal(lost, [])
+    watch.update({ nodes: { healthy } })
+    assert.equal(lost, [{ node: 'frozen', host, port: 4600 }])
+  },
+)
+
 silence.run()
