@@ -57,6 +57,7 @@ const long = [
   'e2e/kubernetes/races',
   'e2e/kubernetes/rapid-settings',
   'e2e/logs',
+  'e2e/machine/frozen-api',
   'e2e/machine/init-process',
   'e2e/machine/machine',
   'e2e/machine/netfilter',
