@@ -35,7 +35,7 @@ export class Patronis implements Pair {
   readonly leaseMs = clusterSettings.ttl * 1000
   readonly #postgres = fromConda('postgresql', '17.6')
   readonly #python = join(fromConda('python', '3.15'), 'python3')
-  readonly #modules = installed('patroni-4.1.0', (directory) => {
+  readonly #modules = installed('patroni-4.1.6', (directory) => {
     return [this.#python, '-m', 'pip', 'install', '--quiet', ...packages, '--target', directory]
   })
   readonly #bed: LeaderBed

@@ -59,7 +59,7 @@ function settingsFor(postgres: string): object {
 
 function statefulSet(postgres: string): object {
   const python = join(fromConda('python', '3.15'), 'python3')
-  const modules = installed('patroni-4.1.0', (directory) => {
+  const modules = installed('patroni-4.1.6', (directory) => {
     return [python, '-m', 'pip', 'install', '--quiet', ...packages, '--target', directory]
   })
   const field = (name: string, fieldPath: string) => ({
