@@ -8,13 +8,12 @@ import { connect, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
-import type { JobId, MemberId } from '../../../protocol/base/id.ts'
+import type { JobId } from '../../../protocol/base/id.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import type { AddressRange } from '../../../protocol/discovery/address-range.ts'
 import { resolverOf } from '../../../protocol/discovery/service-addresses.ts'
 import { type Condition, raise } from '../../../protocol/records/condition.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
-import { firstIdOf, kinds } from '../../../protocol/records/kinds.ts'
 import { nodeConditions } from '../../../protocol/records/node-conditions.ts'
 import { succeeds } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
@@ -30,6 +29,7 @@ import type { HostClient } from '../host-state/client.ts'
 import type { FromTunnel, ToTunnel } from '../mesh/tunnel/plan.ts'
 import { dismiss, releaseNode } from './dismiss.ts'
 import { footprintOf } from './footprint.ts'
+import { knowsNodes } from './known-nodes.ts'
 import {
   abilities,
   agentFile,
@@ -350,15 +350,12 @@ export class Names {
     }
   }
 
-  /**
-   * An agent that has just started has not met the others, and takes them for gone. Until it has, the process goes on
-   * with what the agent before has told it.
-   */
+  /** Until a restarted agent knows which nodes are down, the process keeps the previous agent's table. */
   #knowsOthers(): boolean {
     const view = this.#init.view()
     if (view.memberState(view.self) === undefined) return false
-    if (performance.now() > this.#knowsOthersBy) return true
-    return knowsHosts(view)
+    if (this.#reader !== undefined || performance.now() > this.#knowsOthersBy) return true
+    return knowsNodes(view, this.#init.resolver.completeness)
   }
 
   async #connect(): Promise<Result> {
@@ -506,19 +503,6 @@ async function findOrStandBy(range: AddressRange): Promise<Socket | Standby> {
     }
     await pause(waitMs)
   }
-}
-
-/** Whether the agent has met all members that run something. */
-export function knowsHosts(view: ClusterView): boolean {
-  const isMet = (member: MemberId): boolean => view.memberState(member) !== undefined
-  const unmet = view
-    .keys(kinds.kept.prefix)
-    .map(firstIdOf)
-    .filter((member) => !isMet(member))
-  return (
-    view.hostIds().every(isMet) &&
-    unmet.every((member) => view.shardedJobs({ member }).length === 0)
-  )
 }
 
 /** Resolves with undefined if nobody listens. */

@@ -9,7 +9,7 @@ import { shardedJobsOf } from '../../../protocol/views/sharded-service.ts'
 import type { Context } from '../../api/feature.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
 import { localView } from '../../cluster/machine/local-view.ts'
-import { knowsHosts } from '../discovery/names.ts'
+import { knowsNodes } from '../discovery/known-nodes.ts'
 import { Orders } from './certificates/orders.ts'
 import { StoredCertificates } from './certificates/stored.ts'
 import { type IngressSettings, opensPort } from './settings.ts'
@@ -100,10 +100,10 @@ export class Ingress {
     const restMs = this.#notBefore - performance.now()
     if (restMs > 0) return { requeueAfterMs: restMs }
     const view = this.#init.backend.view()
-    // An agent that has just started takes the others for gone. Until it has met them, the earlier processes serve.
-    if (performance.now() < this.#knowsOthersBy && !knowsHosts(view))
-      return { requeueAfterMs: gatherMs }
     const { resolver } = this.#init
+    // Until a restarted agent knows which nodes are down, the earlier processes serve.
+    const mayWait = this.#table === undefined && performance.now() < this.#knowsOthersBy
+    if (mayWait && !knowsNodes(view, resolver.completeness)) return { requeueAfterMs: gatherMs }
     const before = cpuMs()
     const { routed, unknown } = this.#routedView()
     const table = this.#withOpenPorts(

@@ -10,15 +10,23 @@ import { skipIf } from '../../skip.ts'
 
 const test = skipIf(whyNoNetBed(), suite('e2e/machine/frozen-api'))
 const boundMs = 90_000
-const client = `net.connect(80, '${usualRange.api}')
-  .on('data', () => process.stdout.write('answered'))
-  .on('error', () => undefined)
-  .write('GET /healthz HTTP/1.1\\r\\nhost: localhost\\r\\n\\r\\n')`
+const client = `const socket = net.connect(80, '${usualRange.api}')
+  socket.on('error', () => undefined).on('close', () => process.exit())
+  process.stdin.pipe(socket).pipe(process.stdout)`
 let bed: TestBed
+
+async function whileFrozen(agent, act) {
+  agent.child.kill('SIGSTOP')
+  try {
+    await act()
+  } finally {
+    agent.child.kill('SIGCONT')
+  }
+}
 
 test.after(async () => await bed?.stop())
 
-test('it ends when that agent freezes', async () => {
+test('it survives the return of the own agent, and ends when the other one freezes', async () => {
   bed = new TestBed({ agents: 2, flags: ['--names', 'auto'] })
   await bed.start()
   const [own, other] = bed.cluster.agents
@@ -35,20 +43,29 @@ test('it ends when that agent freezes', async () => {
   await until(knowsOther, 'service discovery knows the other API', boundMs, 250)
   await own.kill()
   const child = bed.spawnOn(0, [process.execPath, '-e', client], { stdio: 'pipe' })
-  let isAnswered = false
-  child.stdout.once('data', () => {
-    isAnswered = true
+  child.stdin.on('error', () => undefined)
+  let received = ''
+  child.stdout.on('data', (chunk) => {
+    received += chunk
   })
-  await until(() => isAnswered, 'the other agent answers', boundMs)
-  own.start()
-  await bed.cluster.whole()
-  assert.is(child.exitCode, null)
-  other.child.kill('SIGSTOP')
-  try {
-    await until(() => child.exitCode !== null, 'the connection ends', boundMs)
-  } finally {
-    other.child.kill('SIGCONT')
+  const hasEnded = () => child.exitCode !== null
+  const isAnswered = async () => {
+    received = ''
+    child.stdin.write('HEAD /healthz HTTP/1.1\r\nhost: localhost\r\n\r\n')
+    await until(() => received.endsWith('\r\n\r\n') || hasEnded(), 'an answer arrives', boundMs)
+    return !hasEnded()
   }
+  assert.ok(await isAnswered())
+
+  // Its journal may still have the other agent as down.
+  await whileFrozen(other, async () => {
+    own.start()
+    await until(async () => (await own.aliveCount()) === 1, 'the own agent runs alone', boundMs)
+  })
+  await bed.cluster.whole()
+  assert.ok(await isAnswered(), 'the connection survives')
+
+  await whileFrozen(other, () => until(hasEnded, 'the connection ends', boundMs))
 })
 
 test.run()
