@@ -14,7 +14,6 @@ import type { HostPort } from '../../../cluster/network/wire/address.ts'
 import { peek } from '../../../http/tls.ts'
 import { ingressLimits } from '../table/limits.ts'
 import { forHost } from '../table/match.ts'
-import { sendsServerName } from './client-hello.ts'
 import { type Exchange, Http1Exchange, Http2Exchange } from './exchange.ts'
 
 /** By host: a key and its chain of certificates in one text of PEM. `*` is for all other hosts. */
@@ -35,12 +34,7 @@ export class Front {
     { noDelay: true, allowHalfOpen: true },
     (socket) => void this.#sniff(socket),
   )
-  readonly #secure = createServer({ noDelay: true }, (socket) => void this.#shakeHands(socket))
-  /** It has no default certificate, which OpenSSL may prefer to that of a host with another type of key. */
-  readonly #byName = this.#createTls()
-  readonly #withDefault = this.#createTls()
-  /** By the ends of a connection. The wait for its first record counts against the time of its handshake. */
-  readonly #handshakes = new Map<string, NodeJS.Timeout>()
+  readonly #secure = this.#createSecure()
   readonly #sessions = new Set<ServerHttp2Session>()
   #certificates = new Map<string, string>()
   /** By their PEM. They are made when a client first asks for them. */
@@ -63,11 +57,7 @@ export class Front {
     this.#certificates = new Map(Object.entries(certificates))
     this.#contexts = new Map([...this.#contexts].filter(([pem]) => pems.has(pem)))
     const fallback = this.#certificates.get('*')
-    // A new context also ends the resumption of sessions with earlier certificates.
-    this.#byName.setSecureContext({})
-    this.#withDefault.setSecureContext(
-      fallback === undefined ? {} : { key: fallback, cert: fallback },
-    )
+    this.#secure.setSecureContext(fallback === undefined ? {} : { key: fallback, cert: fallback })
   }
 
   /** Takes no more connections, and resolves when all have ended. */
@@ -95,30 +85,17 @@ export class Front {
     this.#http2.emit('connection', socket)
   }
 
-  async #shakeHands(socket: Socket): Promise<void> {
-    if (!this.#certificates.has('*')) return void this.#byName.emit('connection', socket)
-    const key = endsOf(socket)
-    const timer = setTimeout(() => socket.destroy(), ingressLimits.headMs)
-    this.#handshakes.set(key, timer)
-    socket.once('close', () => {
-      clearTimeout(timer)
-      if (this.#handshakes.get(key) === timer) this.#handshakes.delete(key)
-    })
-    const server = (await sendsServerName(socket)) ? this.#byName : this.#withDefault
-    if (!socket.destroyed) server.emit('connection', socket)
-  }
-
-  #createTls() {
+  #createSecure() {
     const server = createTlsServer({
+      noDelay: true,
       ALPNProtocols: protocols,
       handshakeTimeout: ingressLimits.headMs,
       SNICallback: (name, done) => done(null, this.#contextFor(name.toLowerCase())),
     })
     server.on('tlsClientError', (_, socket) => socket.destroy())
-    return server.on('secureConnection', (socket) => {
-      clearTimeout(this.#handshakes.get(endsOf(socket)))
-      this.#accept(socket, socket.alpnProtocol === 'h2')
-    })
+    return server.on('secureConnection', (socket) =>
+      this.#accept(socket, socket.alpnProtocol === 'h2'),
+    )
   }
 
   #contextFor(host: string): SecureContext | undefined {
@@ -190,10 +167,6 @@ function contextOf(pem: string): SecureContext {
   const secureContext = createSecureContext({ key: pem, cert: pem })
   new TLSSocket(new Socket(), { isServer: true, secureContext, ALPNProtocols: protocols }).destroy()
   return secureContext
-}
-
-function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
-  return `${localAddress} ${remoteAddress} ${remotePort}`
 }
 
 function isWebSocket({ method, headers }: IncomingMessage): boolean {
