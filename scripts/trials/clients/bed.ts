@@ -1,7 +1,7 @@
 /** Three machines whose APIs other machines reach, and clients that know them only by `starling kubeconfig`. */
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { program } from '../../cluster/checkout.ts'
 import { until } from '../../cluster/cluster.ts'
@@ -14,11 +14,17 @@ export const patienceMs = 300_000
 
 const downloads = join(import.meta.dirname, '../../../.starling/clients')
 
-/** Returns the directory, into which the command has installed something now or in an earlier run. */
+/** Returns the directory that the command fills. An earlier run counts only if the same command succeeded. */
 export function installed(name: string, command: (directory: string) => string[]): string {
   const directory = join(downloads, name)
-  const [first, ...rest] = command(directory)
-  if (!existsSync(directory)) execFileSync(first!, rest, { stdio: ['ignore', 2, 2] })
+  const words = command(directory)
+  const receipt = `${directory}.json`
+  const wanted = JSON.stringify(words)
+  const isComplete = existsSync(directory) && existsSync(receipt)
+  if (isComplete && readFileSync(receipt, 'utf8') === wanted) return directory
+  for (const path of [receipt, directory]) rmSync(path, { recursive: true, force: true })
+  execFileSync(words[0]!, words.slice(1), { stdio: ['ignore', 2, 2] })
+  writeFileSync(receipt, wanted)
   return directory
 }
 

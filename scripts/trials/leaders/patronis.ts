@@ -7,11 +7,11 @@ import { chownSync, closeSync, mkdirSync, openSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { fromConda, installed } from '../clients/bed.ts'
+import { fromConda } from '../clients/bed.ts'
+import { installPatroni } from '../clients/patroni.ts'
 import { candidates, type LeaderBed, terminate } from './bed.ts'
 import { type Pair, Terms } from './terms.ts'
 
-const packages = ['patroni[kubernetes]==4.1.6', 'psycopg2-binary==2.9.13']
 /** PostgreSQL does not run as root. */
 const nobody = 65534
 const probeEveryMs = 250
@@ -34,10 +34,7 @@ export class Patronis implements Pair {
   readonly terms = new Terms()
   readonly leaseMs = clusterSettings.ttl * 1000
   readonly #postgres = fromConda('postgresql', '17.6')
-  readonly #python = join(fromConda('python', '3.15'), 'python3')
-  readonly #modules = installed('patroni-4.1.6', (directory) => {
-    return [this.#python, '-m', 'pip', 'install', '--quiet', ...packages, '--target', directory]
-  })
+  readonly #patroni = installPatroni()
   readonly #bed: LeaderBed
   readonly #children: ChildProcess[] = []
   #probes: Promise<void>[] = []
@@ -112,10 +109,15 @@ export class Patronis implements Pair {
     const [enter, ...machine] = this.#bed.network.options.wrap(index)
     const user = [`--setuid=${nobody}`, `--setgid=${nobody}`]
     const log = openSync(join(this.#bed.logs, `patroni-${index + 1}.log`), 'a')
-    const patroni = [this.#python, '-m', 'patroni', 'patroni.yaml']
+    const patroni = [this.#patroni.python, '-m', 'patroni', 'patroni.yaml']
     this.#children[index] = spawn(enter!, [...machine, ...user, ...patroni], {
       cwd: home,
-      env: { PATH: '/usr/bin:/bin', HOME: home, PYTHONPATH: this.#modules, KUBECONFIG: kubeconfig },
+      env: {
+        PATH: '/usr/bin:/bin',
+        HOME: home,
+        PYTHONPATH: this.#patroni.modules,
+        KUBECONFIG: kubeconfig,
+      },
       stdio: ['ignore', log, log],
     })
     closeSync(log)

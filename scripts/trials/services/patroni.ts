@@ -4,7 +4,8 @@
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { fromConda, installed } from '../clients/bed.ts'
+import { fromConda } from '../clients/bed.ts'
+import { installPatroni } from '../clients/patroni.ts'
 import {
   expect,
   programImage,
@@ -15,7 +16,6 @@ import {
   say,
 } from './bed.ts'
 
-const packages = ['patroni[kubernetes]==4.1.6', 'psycopg2-binary==2.9.13']
 const labels = { application: 'patroni', 'cluster-name': 'db' }
 const services = ['db', 'db-primary']
 
@@ -58,10 +58,7 @@ function settingsFor(postgres: string): object {
 }
 
 function statefulSet(postgres: string): object {
-  const python = join(fromConda('python', '3.15'), 'python3')
-  const modules = installed('patroni-4.1.6', (directory) => {
-    return [python, '-m', 'pip', 'install', '--quiet', ...packages, '--target', directory]
-  })
+  const { python, modules } = installPatroni()
   const field = (name: string, fieldPath: string) => ({
     name,
     valueFrom: { fieldRef: { fieldPath } },
