@@ -1,8 +1,9 @@
 /** Where the instances of a job are reached, for tasks that have to know each other, such as those of a database. */
 import type { JobId } from '../../../protocol/base/id.ts'
 import type { MeshViews } from '../../../protocol/contract/mesh.ts'
-import type { ClusterView } from '../../../protocol/contract/view.ts'
+import type { AllocationView, ClusterView } from '../../../protocol/contract/view.ts'
 import { isLive } from '../../../protocol/records/allocation.ts'
+import { stablePortNames } from '../../../protocol/records/job/job.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
 import { variableOf } from '../../../protocol/records/job/placeholder.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
@@ -43,10 +44,11 @@ export function peersOf(view: View, job: JobId): { readonly [port: string]: stri
       peers.set(name, bySlot.set(key, formatHostPort({ host, port })))
     }
   }
-  for (const { slot, member, ports } of restingPlaces(view, job))
+  const allocations = view.allocations({ job }).slice(0, peersMax)
+  for (const { slot, member, ports } of restingPlaces(view, job, allocations))
     add(keyOf(slot, member), nextHostOf(view, member), ports)
   // While a slot gets a new instance, the newer one counts.
-  for (const { body, member } of view.allocations({ job }).slice(0, peersMax))
+  for (const { body, member } of allocations)
     if (isLive(body.state)) add(keyOf(body.slot, member), view.hostOf({ member, body }), body.ports)
   return Object.fromEntries([...peers].map(([name, bySlot]) => [name, listed(bySlot)]))
 }
@@ -62,9 +64,15 @@ function listed(bySlot: ReadonlyMap<InstanceKey, string>): string {
   return inOrder.map(([, address]) => address).join(',')
 }
 
-/** The volumes of the job to which its slots come back. */
-function restingPlaces(view: View, job: JobId) {
-  const count = view.job(job)?.count ?? 0
+/** The volumes of the job to which its slots come back. A volume gets the stable ports only when its user has ended. */
+function restingPlaces(view: View, job: JobId, allocations: readonly AllocationView[]) {
+  const found = view.job(job)
+  if (found === undefined) return []
+  const { count, activeSpec } = found
+  const names = stablePortNames(activeSpec)
+  const portsById = new Map(allocations.map(({ body }) => [body.id, body.ports]))
+  const stablePortsOf = (user: string | null) =>
+    Object.entries(portsById.get(user ?? '') ?? {}).filter(([name]) => names.includes(name))
   return view
     .volumes(job)
     .filter(
@@ -74,6 +82,11 @@ function restingPlaces(view: View, job: JobId) {
         each.state !== 'left-behind' &&
         each.state !== 'deleted',
     )
+    .map(({ slot, member, ports, allocation }) => ({
+      slot,
+      member,
+      ports: { ...ports, ...Object.fromEntries(stablePortsOf(allocation)) },
+    }))
 }
 
 /**

@@ -17,4 +17,32 @@ test('a system job lists the instance of every node, although all have slot 0', 
   assert.is(peersOf(agents.core('c').view(), 'each').http, http)
 })
 
+test('a stable port with a volume is listed throughout a restart of its instance', () => {
+  const agents = new Agents()
+  agents.start('a')
+  agents.advance(5000)
+  agents.stopTaskMs = 3000
+  const ports = [{ name: 'http', stable: true }, { name: 'web' }]
+  const submit = (command) =>
+    agents.submit('a', {
+      id: 'db',
+      volumes: [{ name: 'data', size: 0 }],
+      tasks: [{ name: 'main', process: { command: [command] }, ports }],
+    })
+  submit('old')
+  agents.advance(20_000)
+  const { http } = peersOf(agents.core('a').view(), 'db')
+  submit('new')
+  const whileStopping = []
+  for (let step = 0; step < 200; step++) {
+    agents.advance(50)
+    const view = agents.core('a').view()
+    const peers = peersOf(view, 'db')
+    assert.is(peers.http, http)
+    if (view.allocations().some(({ state }) => state === 'stopping')) whileStopping.push(peers)
+  }
+  assert.equal(whileStopping[0], { http })
+  assert.equal(agents.running('db'), ['new'])
+})
+
 test.run()
