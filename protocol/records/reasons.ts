@@ -87,6 +87,9 @@ export const startCodes = {
   'image-missing': code('The image is not on the node, and could not be pulled or loaded.'),
   'image-unsigned': code('The image lacks the signature that the node policy requires.'),
   'registry-unavailable': code('The registry is down or limits requests. The pull is retried.'),
+  'service-unavailable': code(
+    'A service that the task names has no address. The start is retried.',
+  ),
   'engine-unavailable': code('The Docker engine does not answer.'),
   'create-failed': code('The Docker engine could not create the container.'),
   'network-failed': code('The shared network of the containers could not be created.'),

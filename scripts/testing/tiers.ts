@@ -45,6 +45,7 @@ const long = [
   'e2e/git-artifacts',
   'e2e/git-install',
   'e2e/jobs/handoff',
+  'e2e/jobs/missing-service',
   'e2e/jobs/poison',
   'e2e/jobs/schedules',
   'e2e/jobs/strict-slots',

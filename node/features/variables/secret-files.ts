@@ -44,8 +44,13 @@ export class SecretFiles {
     this.#root = join(memory, `starling-${node.replace(/[^A-Za-z0-9]/g, '').slice(-12)}`)
   }
 
-  /** Writes the files anew, each at once, and returns where the task finds them. */
-  async write(ref: TaskRef, task: TaskSpec, texts: readonly TextFile[]): Promise<FileLink[]> {
+  /** Writes the files of `only` atomically, and returns where the task finds them. `texts` fixes their names. */
+  async write(
+    ref: TaskRef,
+    task: TaskSpec,
+    texts: readonly TextFile[],
+    only: readonly TextFile[] = texts,
+  ): Promise<FileLink[]> {
     if (texts.length === 0) return []
     this.#requireMemory()
     const user = await userOf(task)
@@ -56,7 +61,9 @@ export class SecretFiles {
     await chmod(own, task.docker === undefined ? 0o711 : 0o700)
     await chmod(files, 0o711)
     const links: FileLink[] = []
-    for (const [i, { path, text, executable }] of texts.entries()) {
+    for (const [i, file] of texts.entries()) {
+      if (!only.includes(file)) continue
+      const { path, text, executable } = file
       const source = join(files, `${i}-${basename(path)}`)
       const draft = `${source}.new`
       await rm(draft, { force: true })

@@ -10,6 +10,7 @@ import {
   variablesInArguments,
 } from '../../../protocol/placement/job/arguments.ts'
 import { placeholderIssues } from '../../../protocol/placement/job/submission.ts'
+import { serviceUnavailable } from '../../../protocol/placement/tasks/task-answers.ts'
 import type { Bundle } from '../../../protocol/records/bundle.ts'
 import { type FileSpec, isSecret } from '../../../protocol/records/job/file.ts'
 import { instanceOf } from '../../../protocol/records/job/job-id.ts'
@@ -18,6 +19,7 @@ import {
   fillIn,
   fillInTask,
   isFillable,
+  namedServices,
   type OwnValues,
   variableOf,
 } from '../../../protocol/records/job/placeholder.ts'
@@ -80,7 +82,10 @@ export interface PlacedTask extends Omit<TaskRef, 'task'> {
 
 export function taskStart(placed: PlacedTask): TaskStart {
   const { allocation, job, slot, ports, task, payload } = placed
-  if (!placed.isOfFormat1) requireValues(task, ownValues(placed))
+  if (!placed.isOfFormat1) {
+    requireServices(placed)
+    requireValues(task, ownValues(placed))
+  }
   const spec = runnableTask(placed, limited)
   const env = taskEnvironment(placed)
   const file = payload !== undefined && { payload: Buffer.from(payload, 'base64') }
@@ -89,9 +94,35 @@ export function taskStart(placed: PlacedTask): TaskStart {
   return { allocation, task: task.name, job, slot, spec, ports, env, texts, ...file, ...mesh }
 }
 
+/** Delays the start while a named service has no address, since its outage is no failure of this task. */
+function requireServices({ task, endpoints = {}, findService }: PlacedTask): void {
+  const wait = (what: string, name: string): never => {
+    throw new RuntimeFailure(serviceUnavailable, `waiting for ${what} of the service ${name}`, true)
+  }
+  for (const name of namedServices(task, 'endpoints'))
+    if (!Object.hasOwn(endpoints, name) && findService?.(name)) wait('an instance', name)
+  for (const name of namedServices(task, 'service')) {
+    const service = findService?.(name)
+    if (service !== undefined && service.place === undefined) wait('a healthy instance', name)
+  }
+}
+
+/** Returns the paths of the task's files that have a placeholder without a value. */
+export function incompleteFiles(placed: PlacedTask): string[] {
+  const { task } = placed
+  const issues = placeholderIssues(task, fillableNames(ownValues(placed)))
+  const isIncomplete = (i: number): boolean =>
+    issues.some(({ path }) => path === `files[${i}].text`)
+  return (task.files ?? []).flatMap(({ path }, i) => (isIncomplete(i) ? [path] : []))
+}
+
+function fillableNames(values: OwnValues): string[] {
+  return Object.keys(values).filter((name) => isFillable(values[name]))
+}
+
 /** Throws if a placeholder or one of Starling's variables has no value: the command would fail in an obscure way. */
 function requireValues(task: TaskSpec, values: OwnValues): void {
-  const names = Object.keys(values).filter((name) => isFillable(values[name]))
+  const names = fillableNames(values)
   const [issue] = placeholderIssues(task, names)
   if (issue) throw new RuntimeFailure('text-refused', `${issue.path}: ${issue.message}`, true)
   const others = Object.keys(values).filter((name) => !names.includes(name))

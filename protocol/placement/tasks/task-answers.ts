@@ -28,7 +28,9 @@ export const notDurableRetryMs = 1000
 
 /** The registry limits requests or is down. The driver backs off for each registry, and refuses at once meanwhile. */
 export const registryUnavailable = 'registry-unavailable'
-const registryRetryMs = 5000
+/** A placeholder names a service that exists, but has no address at the moment. */
+export const serviceUnavailable = 'service-unavailable'
+const outageRetryMs = 5000
 
 /**
  * The start did not get as far as the task: the disk refused a write, the machine lacked something, or a secret was not
@@ -40,7 +42,12 @@ export function wasNeverTried({ code }: Pick<EffectFailed, 'code'>): boolean {
 
 /** Another node would not fare better. A secret that is not set is waited for before the start is asked for. */
 function isPutOff(code: string): boolean {
-  return ['not-durable', 'secret-missing', 'service-unknown', registryUnavailable].includes(code)
+  return ['not-durable', 'secret-missing', 'service-unknown'].includes(code) || isOutage(code)
+}
+
+/** Such a wait can be long, so the task reports it as its reason. */
+function isOutage(code: string): boolean {
+  return code === registryUnavailable || code === serviceUnavailable
 }
 
 export interface EndFacts extends EndRule {
@@ -94,7 +101,7 @@ export function onStartFailed(
   const reason = startFailure(code, detail)
   if (owesAfterStart(run) && isPutOff(code))
     return { ...run, starting: null, wasStopAsked: false, retryAt: now + notDurableRetryMs }
-  if (code === registryUnavailable) return startPutOff(run, now + registryRetryMs, reason)
+  if (isOutage(code)) return startPutOff(run, now + outageRetryMs, reason)
   if (isPutOff(code)) return startPutOff(run, now + notDurableRetryMs)
   if (!definite) return startUnknown(run, reason, now)
   const failed = { ...run, starting: null, wasStopAsked: false }
@@ -106,7 +113,7 @@ const pullRetryMaxMs = 300_000
 
 /** For a batch with `waitForImage`. */
 export function onPullFailed(run: TaskRun, { code, detail }: EffectFailed, now: Millis): TaskRun {
-  const delayMs = Math.min(registryRetryMs * 2 ** run.pullFailures, pullRetryMaxMs)
+  const delayMs = Math.min(outageRetryMs * 2 ** run.pullFailures, pullRetryMaxMs)
   const counted = { ...run, pullFailures: run.pullFailures + 1 }
   return startPutOff(counted, now + delayMs, startFailure(code, detail))
 }

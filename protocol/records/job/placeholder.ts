@@ -54,7 +54,8 @@ export function namedLabels(part: object): string[] {
  * of its own folder.
  */
 export function namedServices(task: TaskSpec, kind: 'service' | 'endpoints'): string[] {
-  const found = JSON.stringify(task).matchAll(/\{starling\.(service|endpoints)\.([a-z0-9-]+)\}/g)
+  const unescaped = /(?<!\\)\{starling\.(service|endpoints)\.([a-z0-9-]+)\}/g
+  const found = JSON.stringify(task).matchAll(unescaped)
   return [...found].flatMap(([, its, name]) => (its === kind ? [name!] : []))
 }
 

@@ -13,7 +13,11 @@ import { until } from '../../tasks/runtime/fixture.ts'
 const files = suite('files of tasks')
 
 /** Changes the variable of a task that has run for less than `settleMs` since its start, or for longer. */
-async function changesOf(settleMs: number, isOver: (acts: string[]) => boolean): Promise<string[]> {
+async function changesOf(
+  settleMs: number,
+  isOver: (acts: string[]) => boolean,
+  more = { text: '', before: {} },
+): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'starling-files-'))
   const acts: string[] = []
   let value = 'one'
@@ -37,7 +41,7 @@ async function changesOf(settleMs: number, isOver: (acts: string[]) => boolean):
   const task = taskSpec({
     process: { command: ['sleep', '100'] },
     files: [
-      { path: 'heard', text, onChange: 'signal' },
+      { path: 'heard', text: text + more.text, onChange: 'signal' },
       { path: 'read', text, onChange: 'nothing' },
     ],
   })
@@ -45,7 +49,7 @@ async function changesOf(settleMs: number, isOver: (acts: string[]) => boolean):
   const placed: PlacedTask = { ...place, task }
   new ControllerSet(console).run(taskFiles.controller)
   try {
-    await taskFiles.prepare(taskFiles.complete(placed))
+    await taskFiles.prepare(taskFiles.complete({ ...placed, ...more.before }))
     taskFiles.watch(() => placed)
     value = 'two'
     await until(() => isOver(acts), 'the files have changed')
@@ -65,6 +69,18 @@ files('a task gets a signal with its new file, but not while it may lack a handl
   ])
   assert.equal(settled, ['heard=two', 'read=two', 'SIGHUP'])
   assert.equal(fresh, ['read=two'])
+})
+
+files('a file stays as it is while one of its placeholders has no value', async () => {
+  const values = {
+    'endpoints.db': { endpoints: { db: '127.0.0.1:5432' } },
+    'service.db': { services: { db: '127.0.0.1:5432' } },
+    'label.zone': { labels: { zone: 'a' } },
+  }
+  for (const [name, before] of Object.entries(values)) {
+    const more = { text: ` {starling.${name}}`, before }
+    assert.equal(await changesOf(0, (acts) => acts.length > 0, more), ['read=two'])
+  }
 })
 
 files.run()
