@@ -60,11 +60,18 @@ export class EarlierEnds {
     this.#doubted.delete(id)
   }
 
-  /** Returns the record of the end if it has come, or else until when it is waited for. */
-  of(runner: AllocationRunner, now: Millis): AllocationBody | Millis | undefined {
+  /** Returns the record of the end if it has come, or else until when it is waited for. `written` is in the journal. */
+  of(
+    runner: AllocationRunner,
+    written: AllocationBody,
+    now: Millis,
+  ): AllocationBody | Millis | undefined {
     const { body, mayRun } = runner
     const placed = mayRun ? undefined : this.#init.inventory.allocation(body.id)
-    const end = placed?.member === this.#init.context.self ? endBy(placed.body, body) : undefined
+    // After a refused start, the runner has taken back a try that the journal still has.
+    const journaled = hasBegun(written) ? written : body
+    const isOwn = placed?.member === this.#init.context.self
+    const end = isOwn ? endBy(placed.body, journaled) : undefined
     const steadyUntil = this.#awaited.get(body.id)
     if (steadyUntil !== undefined) {
       const { context } = this.#init
@@ -87,6 +94,10 @@ export class EarlierEnds {
 /** A try that the journal lacks was lost with the newer disk. It has failed, and counts like any other. */
 function endBy(newest: AllocationBody, journaled: AllocationBody): AllocationBody | undefined {
   if (isEnded(newest.state)) return newest
-  const hasBegun = newest.tasks.some(({ state }) => state !== 'pending')
-  return hasBegun && (newest.tries ?? 0) > (journaled.tries ?? 0) ? failedAsLost(newest) : undefined
+  const isAhead = hasBegun(newest) && (newest.tries ?? 0) > (journaled.tries ?? 0)
+  return isAhead ? failedAsLost(newest) : undefined
+}
+
+function hasBegun({ tasks }: AllocationBody): boolean {
+  return tasks.some(({ state }) => state !== 'pending')
 }

@@ -331,7 +331,8 @@ export class OwnAllocations {
     if (runner === undefined) return
     invariant(this.#isObserved, 'an allocation was driven before it was known which tasks run')
     this.#deadlines.clear(id)
-    const earlier = this.records.isOld(id) ? this.#earlierEnds.of(runner, now) : undefined
+    const old = this.records.oldOf(id)
+    const earlier = old && this.#earlierEnds.of(runner, old, now)
     if (typeof earlier === 'number') return this.#deadlines.set(id, earlier)
     if (earlier !== undefined) {
       runner.endAs(earlier, out)

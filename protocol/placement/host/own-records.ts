@@ -60,6 +60,11 @@ export class OwnRecords {
     for (const id of this.#written.keys()) this.#old.add(id)
   }
 
+  /** Returns the last written record of the allocation, if that is old. */
+  oldOf(id: AllocationId): AllocationBody | undefined {
+    return this.#old.has(id) ? this.#written.get(id) : undefined
+  }
+
   isOld(id: AllocationId): boolean {
     return this.#old.has(id)
   }
