@@ -44,12 +44,11 @@ export class SecretFiles {
     this.#root = join(memory, `starling-${node.replace(/[^A-Za-z0-9]/g, '').slice(-12)}`)
   }
 
-  /** Writes the files of `only` atomically, and returns where the task finds them. `texts` fixes their names. */
+  /** Replaces each complete file atomically, and returns where the task finds them. */
   async write(
     ref: TaskRef,
     task: TaskSpec,
-    texts: readonly TextFile[],
-    only: readonly TextFile[] = texts,
+    texts: readonly (TextFile & { readonly isComplete?: boolean })[],
   ): Promise<FileLink[]> {
     if (texts.length === 0) return []
     this.#requireMemory()
@@ -61,9 +60,8 @@ export class SecretFiles {
     await chmod(own, task.docker === undefined ? 0o711 : 0o700)
     await chmod(files, 0o711)
     const links: FileLink[] = []
-    for (const [i, file] of texts.entries()) {
-      if (!only.includes(file)) continue
-      const { path, text, executable } = file
+    for (const [i, { path, text, executable, isComplete }] of texts.entries()) {
+      if (isComplete === false) continue
       const source = join(files, `${i}-${basename(path)}`)
       const draft = `${source}.new`
       await rm(draft, { force: true })

@@ -22,7 +22,7 @@ import { documentsIn, type OwnValues } from '../../../protocol/records/job/place
 import { attempt } from '../../base/attempt.ts'
 import { Controller, type Result } from '../../base/controller/controller.ts'
 import { accountIn, audiencesOf } from '../../cluster/identity/account-bundle.ts'
-import { incompleteFiles, type PlacedTask, textsOf } from '../../tasks/runtime/environment.ts'
+import { type PlacedTask, textsOf } from '../../tasks/runtime/environment.ts'
 import {
   type FileLink,
   type Runtime,
@@ -237,21 +237,18 @@ export class TaskFiles {
     placed.requireInstances?.()
     const texts = textsOf(placed)
     const [before, now] = [await secretFiles.noted(ref), digestsOf(texts)]
-    const outdated = texts.filter(
+    // An old address serves a task better than its placeholder, so an incomplete file stays as it is.
+    const changed = texts.filter(
       (text) =>
         followsChanges(text) &&
+        text.isComplete &&
         before[text.path] !== now[text.path] &&
         (isSettled || !sendsSignal(text)),
     )
-    if (outdated.length === 0) return
-    // The old address serves a task better than the placeholder itself.
-    const incomplete = incompleteFiles(placed)
-    const changed = outdated.filter(({ path }) => !incomplete.includes(path))
     if (changed.length === 0) return
     const plain = changed.filter((text) => !text.isSecret)
     if (plain.length > 0) await runtimes.writeTexts(ref, plain)
-    if (changed.some(isSecret))
-      await secretFiles.write(ref, placed.task, texts.filter(isSecret), changed)
+    if (changed.some(isSecret)) await secretFiles.write(ref, placed.task, texts.filter(isSecret))
     for (const signal of new Set(changed.flatMap(signalOf))) await runtimes.signal(ref, signal)
     await secretFiles.note(ref, { ...before, ...digestsOf(changed) })
   }

@@ -19,6 +19,7 @@ import {
   fillIn,
   fillInTask,
   isFillable,
+  lacksValue,
   namedServices,
   type OwnValues,
   variableOf,
@@ -94,35 +95,28 @@ export function taskStart(placed: PlacedTask): TaskStart {
   return { allocation, task: task.name, job, slot, spec, ports, env, texts, ...file, ...mesh }
 }
 
-/** Delays the start while a named service has no address, since its outage is no failure of this task. */
-function requireServices({ task, endpoints = {}, findService }: PlacedTask): void {
-  const wait = (what: string, name: string): never => {
-    throw new RuntimeFailure(serviceUnavailable, `waiting for ${what} of the service ${name}`, true)
+/** Delays the start while named services exist but have no address, since their outage is no failure of this task. */
+function requireServices({ task, endpoints = {}, services = {}, findService }: PlacedTask): void {
+  const unhealthy = namedServices(task, 'service').filter((name) => !Object.hasOwn(services, name))
+  const empty = namedServices(task, 'endpoints').filter((name) => !Object.hasOwn(endpoints, name))
+  const [name] = [...unhealthy, ...empty]
+  if (name === undefined || findService === undefined) return
+  const isDown = (each: string): boolean => {
+    const service = findService(each)
+    return service !== undefined && service.place === undefined
   }
-  for (const name of namedServices(task, 'endpoints'))
-    if (!Object.hasOwn(endpoints, name) && findService?.(name)) wait('an instance', name)
-  for (const name of namedServices(task, 'service')) {
-    const service = findService?.(name)
-    if (service !== undefined && service.place === undefined) wait('a healthy instance', name)
-  }
-}
-
-/** Returns the paths of the task's files that have a placeholder without a value. */
-export function incompleteFiles(placed: PlacedTask): string[] {
-  const { task } = placed
-  const issues = placeholderIssues(task, fillableNames(ownValues(placed)))
-  const isIncomplete = (i: number): boolean =>
-    issues.some(({ path }) => path === `files[${i}].text`)
-  return (task.files ?? []).flatMap(({ path }, i) => (isIncomplete(i) ? [path] : []))
-}
-
-function fillableNames(values: OwnValues): string[] {
-  return Object.keys(values).filter((name) => isFillable(values[name]))
+  if (!unhealthy.every(isDown) || !empty.every(findService)) return
+  const instance = unhealthy.length > 0 ? 'a healthy instance' : 'an instance'
+  throw new RuntimeFailure(
+    serviceUnavailable,
+    `waiting for ${instance} of the service ${name}`,
+    true,
+  )
 }
 
 /** Throws if a placeholder or one of Starling's variables has no value: the command would fail in an obscure way. */
 function requireValues(task: TaskSpec, values: OwnValues): void {
-  const names = fillableNames(values)
+  const names = Object.keys(values).filter((name) => isFillable(values[name]))
   const [issue] = placeholderIssues(task, names)
   if (issue) throw new RuntimeFailure('text-refused', `${issue.path}: ${issue.message}`, true)
   const others = Object.keys(values).filter((name) => !names.includes(name))
@@ -152,15 +146,28 @@ export function runnableTask(placed: PlacedTask, limit = (fill: Fill): Fill => f
   )
 }
 
+export type FilledFile = TextFile &
+  FileSpec & {
+    readonly isSecret: boolean
+    /** False if a placeholder had no value, and is still in the text. */
+    readonly isComplete: boolean
+  }
+
 /** The files of the task that come from texts in its job, as they have to be now. */
-export function textsOf(placed: PlacedTask): (TextFile & FileSpec & { isSecret: boolean })[] {
-  const fill = textFiller(placed)
+export function textsOf(placed: PlacedTask): FilledFile[] {
+  const fillText = textFiller(placed)
+  const values = ownValues(placed)
   const findService = placed.findService ?? (() => undefined)
-  return (placed.task.files ?? []).map((file) => ({
-    ...file,
-    text: file.template ? rendered(file, { fill, findService }) : fill(file.text),
-    isSecret: isSecret(file),
-  }))
+  return (placed.task.files ?? []).map((file) => {
+    let isComplete = true
+    // A template fills in only the branches that it takes.
+    const fill = (text: string): string => {
+      if (!placed.isOfFormat1 && lacksValue(text, values)) isComplete = false
+      return fillText(text)
+    }
+    const text = file.template ? rendered(file, { fill, findService }) : fill(file.text)
+    return { ...file, text, isSecret: isSecret(file), isComplete }
+  })
 }
 
 function rendered({ path, text }: FileSpec, sources: Sources): string {

@@ -102,6 +102,14 @@ export function fillIn(text: string, values: OwnValues, documents: OwnValues = {
   })
 }
 
+/** These placeholders can lose their value while a task runs. */
+const volatile = /(?<!\\)\{starling\.((?:service|endpoints|peers|label)\.[\w./-]+)\}/g
+
+/** Whether the text has a placeholder that has lost its value. */
+export function lacksValue(text: string, values: OwnValues): boolean {
+  return [...text.matchAll(volatile)].some(([, name]) => !isFillable(values[name!]))
+}
+
 /** Returns a text of which `fillIn` makes this one. */
 export function withoutPlaceholders(text: string): string {
   return text.replace(/\{starling\.[^{}]*\}/g, '\\$&')

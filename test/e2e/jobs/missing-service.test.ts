@@ -46,8 +46,10 @@ test('it waits for a service that exists, and uses no attempt', async () => {
   await until(async () => (await stateOf('report')) === 'complete', 'the task runs', boundMs)
 })
 
-test('it fails for a service that no job offers', async () => {
-  await submit(client('typo', '{starling.service.bd}'))
+test('it fails for a service that no job offers, even if it also names one that is down', async () => {
+  const tasks = [{ name: 'main', process: { command: ['true'] }, ports: [{ name: 'http' }] }]
+  await submit({ id: 'off', count: 0, services: [{ name: 'off', port: 'http' }], tasks })
+  await submit(client('typo', '{starling.service.off} {starling.service.bd}'))
   await until(async () => (await stateOf('typo')) === 'failed', 'the task fails', boundMs)
 })
 

@@ -41,7 +41,7 @@ async function changesOf(
   const task = taskSpec({
     process: { command: ['sleep', '100'] },
     files: [
-      { path: 'heard', text: text + more.text, onChange: 'signal' },
+      { path: 'heard', text: text + more.text, template: true, onChange: 'signal' },
       { path: 'read', text, onChange: 'nothing' },
     ],
   })
@@ -81,6 +81,12 @@ files('a file stays as it is while one of its placeholders has no value', async 
     const more = { text: ` {starling.${name}}`, before }
     assert.equal(await changesOf(0, (acts) => acts.length > 0, more), ['read=two'])
   }
+})
+
+files('a placeholder in an unused branch of a template needs no value', async () => {
+  const text = '{{ if service "db" }} at {starling.service.db}{{ else }} down{{ end }}'
+  const acts = await changesOf(0, (acts) => acts.length > 0, { text, before: {} })
+  assert.is(acts[0], 'heard=two down')
 })
 
 files.run()
