@@ -9,7 +9,7 @@ kafka: a client writes all the time, while each instance is killed with its mach
   upgraded. It fails if a write was lost that had been confirmed.
 postgres: the same with a primary and its replica, which must get no traffic during a slow promotion. At the end all
   machines stop, and all start but that of the primary. It fails if the replica, which lacks rows by then, takes writes.
-cassandra, hdfs: the same with these.
+cassandra, hdfs: the same with these. Cassandra's driver has no wheel for Python 3.15, so .python-version selects 3.14.
 kafka-scaling, cassandra-scaling: the service grows to four instances, shrinks to three and restarts, with the mesh and
   process isolation. It fails if a write fails or is lost. It needs root.
 kafka-upgrade, cassandra-upgrade, hdfs-upgrade, postgres-upgrade, spark-upgrade: the service gets a new version,
