@@ -47,9 +47,13 @@ async function installOperator(bed: OperatorBed, source: string, manager: string
 
 async function addPostgresImage(bed: OperatorBed, directory: string): Promise<string> {
   const name = `local/postgresql:${basename(directory)}`
+  // The image has no loader cache, so all libraries go into a default directory.
   const files = `cp -r --parents ${directory} /usr/share/postgresql /usr/share/zoneinfo .
     rm -rf .${directory}/lib/bitcode .${directory}/lib/llvmjit*
-    cp -L --parents $(ldd ${directory}/bin/* | grep -o '/lib[^ ]*\\.so[^ ]*' | sort -u) .
+    ldd ${directory}/bin/* > needed
+    cp -L $(awk '$2 == "=>" { print $3 }' needed | sort -u) usr/lib
+    cp -L --parents $(awk '$1 ~ /\\/ld-/ { print $1 }' needed | sort -u) .
+    rm needed
     mkdir etc; echo postgres:x:26:26::/var/lib/postgresql:/bin/sh > etc/passwd`
   await addImage(bed, name, files, [`ENV PATH=${directory}/bin:/bin`, 'USER 26'])
   return name
