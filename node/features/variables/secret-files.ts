@@ -10,7 +10,7 @@
  * Rejected: a file system of our own for each task. Only root can make one, and it would outlive a killed agent.
  */
 
-import { lstatSync, mkdirSync, rmdirSync, rmSync, statfsSync } from 'node:fs'
+import { lstatSync, mkdirSync, rmdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { chmod, chown, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
@@ -89,13 +89,13 @@ export class SecretFiles {
   }
 
   /** Keeps what the next agent has to know of the files of a task that goes on. */
-  async note(ref: TaskRef, digests: Digests): Promise<void> {
+  note(ref: TaskRef, digests: Digests): void {
     const own = this.#directoryOf(ref)
     this.#noted.set(own, digests)
     if (!this.isInMemory()) return
     this.#makeRoot()
     mkdirSync(own, { recursive: true, mode: 0o711 })
-    await writeFile(join(own, 'digests'), JSON.stringify(digests), { mode: 0o600 })
+    writeFileSync(join(own, 'digests'), JSON.stringify(digests), { mode: 0o600 })
   }
 
   async noted(ref: TaskRef): Promise<Digests> {

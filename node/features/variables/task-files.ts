@@ -149,7 +149,7 @@ export class TaskFiles {
     const texts = textsOf(placed)
     const ref = refOf(placed)
     const links = await this.#secretFiles.write(ref, placed.task, texts.filter(isSecret))
-    if (texts.some(followsChanges)) await this.#secretFiles.note(ref, digestsOf(texts))
+    if (texts.some(followsChanges)) this.#secretFiles.note(ref, digestsOf(texts))
     return links
   }
 
@@ -250,7 +250,8 @@ export class TaskFiles {
     if (plain.length > 0) await runtimes.writeTexts(ref, plain)
     if (changed.some(isSecret)) await secretFiles.write(ref, placed.task, texts.filter(isSecret))
     for (const signal of new Set(changed.flatMap(signalOf))) await runtimes.signal(ref, signal)
-    await secretFiles.note(ref, { ...before, ...digestsOf(changed) })
+    // The signal may have ended the task, and its directory must not come back.
+    if (this.#watched.has(taskKey(ref))) secretFiles.note(ref, { ...before, ...digestsOf(changed) })
   }
 }
 

@@ -1,5 +1,5 @@
 /** Files that follow a variable while their task runs. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { suite } from 'uvu'
@@ -24,15 +24,24 @@ async function changesOf(
   const nothing = () => {
     throw new Error('the files have no secrets')
   }
+  const node = `${process.pid}${Math.min(settleMs, 1)}`
+  const end = () => {
+    taskFiles.unwatch({ allocation: 'a', task: 'main' })
+    taskFiles.forget({ allocation: 'a', task: 'main' })
+  }
   const taskFiles = new TaskFiles({
     view: () => ({ secret: () => undefined, variable: () => ({ value }) as never }),
     secrets: { valueOf: nothing, open: nothing, renewed: nothing, accountOf: nothing },
     runtimes: {
-      signal: async (_, signal) => void acts.push(signal),
+      // The task has no handler, so the signal ends it.
+      async signal(_, signal) {
+        acts.push(signal)
+        end()
+      },
       writeTexts: async (_, texts) =>
         void acts.push(...texts.map(({ path, text }) => `${path}=${text}`)),
     },
-    node: `${process.pid}${Math.min(settleMs, 1)}`,
+    node,
     dataDir: folder,
     warn: (text) => acts.push(text),
     settleMs,
@@ -55,10 +64,11 @@ async function changesOf(
     await until(() => isOver(acts), 'the files have changed')
   } finally {
     taskFiles.controller.stop()
-    taskFiles.unwatch({ allocation: 'a', task: 'main' })
-    taskFiles.forget({ allocation: 'a', task: 'main' })
+    await taskFiles.controller.idle()
     rmSync(folder, { recursive: true })
   }
+  if (!acts.includes('SIGHUP')) end()
+  assert.not.ok(existsSync(`/dev/shm/starling-${node}`), 'an ended task leaves no files')
   return acts
 }
 
