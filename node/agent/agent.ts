@@ -52,7 +52,7 @@ import { findService, resolvedView } from '../tasks/services/find-service.ts'
 import { endpointsFor, peersOf } from '../tasks/services/peers.ts'
 import { requireInstances } from '../tasks/services/require-instances.ts'
 import type { Resolver } from '../tasks/services/resolver/resolver.ts'
-import { servicePlaces, servicesNear } from '../tasks/services/service-variables.ts'
+import { servicePlaces, servicesNamed, servicesNear } from '../tasks/services/service-variables.ts'
 import { awaitClients } from '../tasks/stopping/await-clients.ts'
 import { UsageSampler } from '../tasks/usage/sampler.ts'
 import {
@@ -569,6 +569,8 @@ export class Agent {
       node: { name: settings.name, machine },
       taskAccess: this.#taskAccess,
       servicesNear: (job) => servicePlaces(servicesNear(local(), job), virtualIps.isServing),
+      servicesNamed: (job, task) =>
+        servicePlaces(servicesNamed(local(), job, task), virtualIps.isServing),
       requireInstances: (reader) =>
         requireInstances(this.view(), this.#resolver, reader, virtualIps.isServing),
       slotAddress: (job, slot) => this.view().slotAddress(job, slot),

@@ -84,6 +84,7 @@ export interface World {
   readonly taskAccess: Pick<TaskAccess, 'variablesOf' | 'clusterVariablesOf'>
   /** Returns the variables by which a task finds the services of its folder. */
   servicesNear(job: JobId): ServicePlaces
+  servicesNamed(job: JobId, task: TaskSpec): ServicePlaces
   /** Throws while shards keep instances from this node that go into the task's values. */
   requireInstances(reader: InstanceReader): void
   readonly format1Tasks: Pick<Format1Tasks, 'has'>
@@ -357,10 +358,11 @@ export class Performer {
     const { task } = effect
     const peers = asksForPeers(task) ? this.#world.peersOf(effect.job, task) : {}
     const endpoints = this.#world.endpointsFor(effect.job, task)
-    const near =
-      namedServices(task, 'service').length > 0 ? this.#world.servicesNear(effect.job) : {}
+    // The task's bundles may name further services.
+    const near = namedServices(task, 'service').length > 0 && this.#world.servicesNear(effect.job)
+    const places = { ...near, ...this.#world.servicesNamed(effect.job, task) }
     const services = Object.fromEntries(
-      Object.entries(near).map(([name, place]) => [name, formatHostPort(place)]),
+      Object.entries(places).map(([name, place]) => [name, formatHostPort(place)]),
     )
     const isOfFormat1 = this.#world.format1Tasks.has(effect.job, task)
     const placed: PlacedTask = {

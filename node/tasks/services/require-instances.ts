@@ -3,15 +3,13 @@ import type { JobId } from '../../../protocol/base/id.ts'
 import type { ServiceView } from '../../../protocol/contract/service.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { jobKey } from '../../../protocol/discovery/holders.ts'
-import { namedServices } from '../../../protocol/records/job/placeholder.ts'
-import { serviceIn } from '../../../protocol/records/job/service.ts'
 import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 import { shardsKey } from '../../../protocol/shards/setting.ts'
 import { shardedJobsOf } from '../../../protocol/views/sharded-service.ts'
 import { RuntimeFailure } from '../runtime/runtime.ts'
 import { askedOffers, asksForPeers } from './peers.ts'
 import type { Resolver } from './resolver/resolver.ts'
-import { atAddress, servicesNear } from './service-variables.ts'
+import { atAddress, servicesNamed, servicesNear } from './service-variables.ts'
 
 export interface InstanceReader {
   readonly job: JobId
@@ -31,16 +29,12 @@ export function requireInstances(
   hasAddresses: boolean,
 ): void {
   if (view.record(shardsKey) === undefined) return
-  const jobsBehind = (service: ServiceView | undefined): JobId[] =>
-    service === undefined || (hasAddresses && atAddress(service))
-      ? []
-      : shardedJobsOf(view, service.name)
+  const jobsBehind = (service: ServiceView): JobId[] =>
+    hasAddresses && atAddress(service) ? [] : shardedJobsOf(view, service.name)
   const named = [
     ...(asksForPeers(task) ? [job] : []),
     ...askedOffers(view, job, task).map(({ id }) => id),
-    ...namedServices(task, 'service').flatMap((name) =>
-      jobsBehind(view.service(serviceIn(job, name))),
-    ),
+    ...servicesNamed(view, job, task).flatMap(jobsBehind),
   ]
   // If each host followed its own job, a large job would reach all of its hosts.
   const readsOwn = JSON.stringify(task).includes('_SERVICE_')

@@ -8,6 +8,9 @@ import type { JobId } from '../../../protocol/base/id.ts'
 import type { ServiceView } from '../../../protocol/contract/service.ts'
 import type { ClusterView } from '../../../protocol/contract/view.ts'
 import { folderOf } from '../../../protocol/records/job/job-id.ts'
+import { namedServices } from '../../../protocol/records/job/placeholder.ts'
+import { serviceIn } from '../../../protocol/records/job/service.ts'
+import type { TaskSpec } from '../../../protocol/records/job/task.ts'
 
 /** Two short variables each are a hundredth of what Linux lets a program have. */
 const servicesMax = 100
@@ -40,6 +43,15 @@ export function servicesNear(
     if (near.length === servicesMax) break
   }
   return near
+}
+
+/** Returns the services that the task names, wherever they come in its folder. */
+export function servicesNamed(
+  view: Pick<ClusterView, 'service'>,
+  job: JobId,
+  task: TaskSpec,
+): ServiceView[] {
+  return namedServices(task, 'service').flatMap((name) => view.service(serviceIn(job, name)) ?? [])
 }
 
 export function servicePlaces(near: readonly ServiceView[], hasAddresses: boolean): ServicePlaces {

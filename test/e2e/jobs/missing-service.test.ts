@@ -74,4 +74,18 @@ test('its running clients keep the old address in their files, while other files
   assert.is(readFileSync(seen, 'utf8'), `two ${url}`)
 })
 
+test('it finds a service that comes after the first 100 of its folder', async () => {
+  const tasks = [
+    { name: 'main', process: { command: ['sleep', '600'] }, ports: [{ name: 'http' }] },
+  ]
+  const offer = (id, count) =>
+    submit({ id: `big/${id}`, count, services: [{ name: id, port: 'http' }], tasks })
+  for (let i = 0; i < 100; i++) await offer(`idle-${i}`, 0)
+  await offer('last', 1)
+  await submit(client('big/report', '{starling.service.last}'))
+  const hasEnded = async () => ['complete', 'failed'].includes(await stateOf('big%2Freport'))
+  await until(hasEnded, 'the task ends', boundMs)
+  assert.is(await stateOf('big%2Freport'), 'complete')
+})
+
 test.run()

@@ -143,6 +143,7 @@ async function create(taskHooks: TaskHooks = {}): Promise<Subject> {
     awaitClients: async () => undefined,
     slotAddress: () => undefined,
     servicesNear: () => ({}),
+    servicesNamed: () => ({}),
     requireInstances() {},
     reply: (request) => acts.push(`reply ${request}`),
     notify: ({ type }) => acts.push(`notify ${type}`),
