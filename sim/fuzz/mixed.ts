@@ -119,6 +119,7 @@ export function drawMixedScenario(seed: number, limits = usualMembers): SeededSc
       ...drawEpisode(random, members, isLong),
       ...parts.flatMap((part) => part.faults ?? []),
       ...drawEvictions(seed),
+      ...drawOutage(seed),
     ],
     ...drawFewLinks(seed, members),
     start: 'warm',
@@ -173,6 +174,14 @@ function drawEvictions(seed: number): object[] {
   const random = new Random(seed ^ 0x65766963)
   const at = `${10 + random.below(40)}s`
   return random.chance(1, 8) ? [{ fault: 'evict', at, mean: '40s', times: 2, target: one }] : []
+}
+
+/** In one run of eight, all starts wait for a service for a while. */
+function drawOutage(seed: number): object[] {
+  const random = new Random(seed ^ 0x6f757461)
+  const at = `${random.below(50)}s`
+  const everywhere = { target: { share: '100%' }, share: '100%', outage: true }
+  return random.chance(1, 8) ? [{ fault: 'fail-starts', at, for: '5s..60s', ...everywhere }] : []
 }
 
 function drawSystemQuota(seed: number, members: number): Part[] {

@@ -18,6 +18,7 @@ import type {
   WatchChecks,
 } from '../../protocol/contract/effect.ts'
 import type { Event, ObservedTask } from '../../protocol/contract/event.ts'
+import { serviceUnavailable } from '../../protocol/placement/tasks/task-answers.ts'
 import { sharedGpuKey } from '../../protocol/records/job/device-amounts.ts'
 import {
   add,
@@ -103,6 +104,8 @@ export class TaskRuntime {
   readonly volumeCopies: VolumeCopies
   /** The share of starts that the engine refuses because of a fault, in millionths. */
   refusedPpm = 0
+  /** Those starts are refused because a service that they name is down, which is no failure of the task. */
+  isOutage = false
   /** The share of starts that fail anyway, in millionths. */
   failedPpm = 5000
   /** The mean time until a task crashes; 0 means never. */
@@ -147,6 +150,7 @@ export class TaskRuntime {
     const starting = this.#starting.get(key) ?? this.#drawStart(key, effect)
     const { beginsAtUs, endsAtUs } = starting
     const outcome = this.#outcome()
+    const isDelayed = outcome === 'refused' && this.isOutage
     const { nowUs } = this.#machine
     this.#later(beginsAtUs - nowUs, () => {
       if (outcome !== 'refused' && !starting.isAbandoned) this.#begin(key, effect)
@@ -154,7 +158,8 @@ export class TaskRuntime {
     this.#later(endsAtUs - nowUs, () => {
       if (starting.isAbandoned) return
       this.#starting.delete(key)
-      if (outcome !== 'started') this.#machine.tell(life, failure(id, outcome === 'refused'))
+      if (isDelayed) this.#machine.tell(life, outage(id))
+      else if (outcome !== 'started') this.#machine.tell(life, failure(id, outcome === 'refused'))
       else if (effect.guardedUntil !== undefined && !this.#running.has(key))
         this.#machine.tell(life, failure(id, true))
       else this.#machine.tell(life, this.#started(key, effect))
@@ -413,6 +418,11 @@ function failure(id: number, definite: boolean): Event {
     ? [id % 2 === 0 ? 'image-missing' : 'start-failed', 'the engine refused']
     : ['engine-unreachable', 'the engine hung up before it answered']
   return { type: 'effect-failed', id, code: code!, detail: detail!, definite }
+}
+
+function outage(id: number): Event {
+  const detail = 'waiting for a healthy instance of a service'
+  return { type: 'effect-failed', id, code: serviceUnavailable, detail, definite: true }
 }
 
 function takenByRun({ task, sharedGpu }: Pick<StartTask, 'task' | 'sharedGpu'>): Resources {

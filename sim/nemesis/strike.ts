@@ -84,7 +84,9 @@ export function strike(fault: FaultShape, scene: Scene): Undo {
     case 'flood':
       return each(scene, (machine) => flood(scene, machine, fault.perSecond))
     case 'fail-starts':
-      return each(scene, (machine) => failStarts(scene, machine, sharePpm(fault.share)))
+      return each(scene, (machine) =>
+        failStarts(scene, machine, sharePpm(fault.share), fault.outage ?? false),
+      )
     default:
       return unreachable(fault)
   }
@@ -414,12 +416,14 @@ function flood(scene: Scene, machine: Machine, perSecond: number): Undo {
   }
 }
 
-function failStarts(scene: Scene, machine: Machine, ppm: number): Undo {
+function failStarts(scene: Scene, machine: Machine, ppm: number, isOutage: boolean): Undo {
   const { runtime } = machine
   runtime.refusedPpm = ppm
+  runtime.isOutage = isOutage
   const before = runtime.counts.refused
   return () => {
     runtime.refusedPpm = 0
+    runtime.isOutage = false
     scene.tally.effect += runtime.counts.refused - before
   }
 }

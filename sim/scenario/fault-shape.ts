@@ -159,7 +159,13 @@ export const faultSchema = refine(
     /** Sends nonsense to each target, so many messages a second, from strangers and from members. */
     flood: object({ fault: literal('flood'), ...striking, perSecond: integer(1, 100_000) }),
     /** Makes the targets' runtimes refuse a share of the starts. */
-    'fail-starts': object({ fault: literal('fail-starts'), ...striking, share }),
+    'fail-starts': object({
+      fault: literal('fail-starts'),
+      ...striking,
+      share,
+      /** The tasks wait and use no attempt, as when a service that they name is down. */
+      outage: optional(boolean()),
+    }),
   }),
   (fault, path, complain) => {
     if (fault.every !== undefined && fault.mean !== undefined)

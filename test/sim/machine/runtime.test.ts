@@ -115,6 +115,15 @@ runtimes('an engine that refuses, refuses', () => {
   assert.is(machine.runtime.counts.refused, 1)
 })
 
+runtimes('a start during an outage is refused with its code, and does not run', () => {
+  const machine = machineWith()
+  Object.assign(machine.runtime, { refusedPpm: 1_000_000, isOutage: true })
+  machine.performer.performAll([start(1, sleep(600))])
+  machine.run(10_000_000)
+  assert.is(machine.told[0].code, 'service-unavailable')
+  assert.equal(machine.runtime.running(), [])
+})
+
 runtimes('an image is pulled once, and the second task waits for the same pull', () => {
   const machine = machineWith()
   machine.performer.performAll([start(1, container('web')), start(2, container('web'), 1)])
