@@ -138,7 +138,7 @@ function tryArm(directory: string): void {
 
 async function tryVirtual(directory: string, name: string): Promise<void> {
   const machine = freshRoot(directory, 'virtual')
-  const script = `${machineScript} virtual ${machine} ${files} ${name} | tee log | sed -u 's/^/virtual: /'`
+  const script = `${machineScript} virtual ${machine} ${files} ${name} | tee log | sed -u 's/^/${name}: /'`
   await once(spawn('bash', ['-c', script], { cwd: directory, stdio: 'inherit' }), 'exit')
   shell(`grep -q 'the story has ended' log`, directory)
 }
