@@ -359,8 +359,13 @@ export class Performer {
     const peers = asksForPeers(task) ? this.#world.peersOf(effect.job, task) : {}
     const endpoints = this.#world.endpointsFor(effect.job, task)
     // The task's bundles may name further services.
-    const near = namedServices(task, 'service').length > 0 && this.#world.servicesNear(effect.job)
-    const places = { ...near, ...this.#world.servicesNamed(effect.job, task) }
+    const places =
+      namedServices(task, 'service').length > 0
+        ? {
+            ...this.#world.servicesNear(effect.job),
+            ...this.#world.servicesNamed(effect.job, task),
+          }
+        : {}
     const services = Object.fromEntries(
       Object.entries(places).map(([name, place]) => [name, formatHostPort(place)]),
     )
