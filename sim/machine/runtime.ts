@@ -95,6 +95,13 @@ const million = 1_000_000
 /** Longer than any pull of an image takes. */
 const oneDayUs = 86_400 * million
 
+export interface Refusal {
+  /** The share of starts that are refused, in millionths. */
+  readonly ppm: number
+  /** A service that they name is down, which is no failure of the task. */
+  readonly isOutage: boolean
+}
+
 export class TaskRuntime {
   readonly ports = new HostPorts()
   readonly images = new Images()
@@ -102,10 +109,8 @@ export class TaskRuntime {
   readonly guards: Guards
   readonly volumes: VolumeDisk
   readonly volumeCopies: VolumeCopies
-  /** The share of starts that the engine refuses because of a fault, in millionths. */
-  refusedPpm = 0
-  /** Those starts are refused because a service that they name is down, which is no failure of the task. */
-  isOutage = false
+  /** The faults that refuse starts now. The newest one applies. */
+  readonly refusals: Refusal[] = []
   /** The share of starts that fail anyway, in millionths. */
   failedPpm = 5000
   /** The mean time until a task crashes; 0 means never. */
@@ -150,7 +155,7 @@ export class TaskRuntime {
     const starting = this.#starting.get(key) ?? this.#drawStart(key, effect)
     const { beginsAtUs, endsAtUs } = starting
     const outcome = this.#outcome()
-    const isDelayed = outcome === 'refused' && this.isOutage
+    const isDelayed = outcome === 'refused' && this.refusals.at(-1)?.isOutage
     const { nowUs } = this.#machine
     this.#later(beginsAtUs - nowUs, () => {
       if (outcome !== 'refused' && !starting.isAbandoned) this.#begin(key, effect)
@@ -297,7 +302,8 @@ export class TaskRuntime {
   }
 
   #outcome(): 'started' | 'refused' | 'unknown' {
-    const isRefused = this.refusedPpm > 0 && this.#random.chance(this.refusedPpm, million)
+    const refusedPpm = this.refusals.at(-1)?.ppm ?? 0
+    const isRefused = refusedPpm > 0 && this.#random.chance(refusedPpm, million)
     const isFailed = this.#random.chance(this.failedPpm, million)
     const outcome = isRefused ? 'refused' : isFailed ? this.#random.pick(failed)! : 'started'
     this.counts[outcome]++

@@ -418,12 +418,11 @@ function flood(scene: Scene, machine: Machine, perSecond: number): Undo {
 
 function failStarts(scene: Scene, machine: Machine, ppm: number, isOutage: boolean): Undo {
   const { runtime } = machine
-  runtime.refusedPpm = ppm
-  runtime.isOutage = isOutage
+  const refusal = { ppm, isOutage }
+  runtime.refusals.push(refusal)
   const before = runtime.counts.refused
   return () => {
-    runtime.refusedPpm = 0
-    runtime.isOutage = false
+    runtime.refusals.splice(runtime.refusals.indexOf(refusal), 1)
     scene.tally.effect += runtime.counts.refused - before
   }
 }

@@ -108,7 +108,7 @@ runtimes('starts fail as often as the knob says, and an unknown one may run', ()
 
 runtimes('an engine that refuses, refuses', () => {
   const machine = machineWith()
-  machine.runtime.refusedPpm = 1_000_000
+  machine.runtime.refusals.push({ ppm: 1_000_000, isOutage: false })
   machine.performer.performAll([start(1, sleep(600))])
   machine.run(10_000_000)
   assert.is(machine.told[0]?.type, 'effect-failed')
@@ -117,7 +117,7 @@ runtimes('an engine that refuses, refuses', () => {
 
 runtimes('a start during an outage is refused with its code, and does not run', () => {
   const machine = machineWith()
-  Object.assign(machine.runtime, { refusedPpm: 1_000_000, isOutage: true })
+  machine.runtime.refusals.push({ ppm: 1_000_000, isOutage: true })
   machine.performer.performAll([start(1, sleep(600))])
   machine.run(10_000_000)
   assert.is(machine.told[0].code, 'service-unavailable')
