@@ -3269,6 +3269,7 @@ export interface Schemas {
       reached: number
       needed: number
       failureTolerance: number
+      waitsFor?: ReadonlyArray<string>
     }
     digest: string
     apartMs: number | null
@@ -4105,6 +4106,7 @@ export interface Schemas {
       reached: number
       needed: number
       failureTolerance: number
+      waitsFor?: ReadonlyArray<string>
     }
   }
   Checkup: {

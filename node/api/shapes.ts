@@ -81,4 +81,6 @@ export const quorumSchema = object({
   needed: whole,
   /** How many more voters can fail at the same time without the loss of the quorum. */
   failureTolerance: whole,
+  /** Only after a lost quorum was forgotten: the nodes that have to return or be forgotten too. */
+  waitsFor: optional(list(anyText, 100)),
 })

@@ -7,6 +7,9 @@ import { isPresent } from '../base/member-state.ts'
 import type { ClusterView, QuorumView } from '../contract/view.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { Placement } from '../placement/placement.ts'
+import { nameOfAbsent } from '../placement/strict/voters.ts'
+
+const namedMax = 100
 
 interface Sources {
   readonly self: MemberId
@@ -15,11 +18,16 @@ interface Sources {
 }
 
 export function viewQuorum({ membership, placement }: Sources): QuorumView {
-  const { voters, founders } = placement.strictSlots
-  const recorded = voters.recorded() ?? []
+  const { voters, founders, recovery } = placement.strictSlots
+  const list = voters.current()
+  const recorded = list?.members ?? []
   const members = recorded.length > 0 ? recorded : founders.candidates().slice(0, limits.voters)
   const reached = members.filter((member) => isPresent(membership.stateOf(member))).length
   const needed = majorityOf(members.length)
+  const isRecovering = reached < needed && list !== undefined && recovery.appliesTo(list)
+  const waitsFor = (isRecovering ? recovery.awaited(list) : [])
+    .slice(0, namedMax)
+    .map((member) => nameOfAbsent(member, placement.inventory))
   return {
     // A cluster of one node needs no election.
     elected: recorded.length > 0 || (members.length === 1 && !founders.awaitsCluster),
@@ -27,6 +35,7 @@ export function viewQuorum({ membership, placement }: Sources): QuorumView {
     reached,
     needed,
     failureTolerance: Math.max(0, reached - needed),
+    ...(waitsFor.length > 0 && { waitsFor }),
   }
 }
 

@@ -49,7 +49,8 @@ export function explainStrict(
   if (why === undefined) return undefined
   const spec = inventory.job(why.job)?.spec
   if (spec === undefined || !isStrict(spec)) return why
-  const recorded = strictSlots.voters.recorded() ?? []
+  const list = strictSlots.voters.current()
+  const recorded = list?.members ?? []
   const voters =
     recorded.length > 0 ? recorded : strictSlots.founders.candidates().slice(0, limits.voters)
   const needed = majorityOf(voters.length)
@@ -57,7 +58,10 @@ export function explainStrict(
   const here = voters.length - absent.length
   const rule = `a singleton never runs twice at once, so it needs a quorum of ${needed} of ${voters.length} nodes`
   if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) }
-  const names = absent.map((member) => nameOfAbsent(member, inventory)).join(', ')
+  const awaited = list && recorded.length > 0 ? strictSlots.recovery.awaited(list) : absent
+  // The recovery is under way.
+  if (awaited.length === 0) return why
+  const names = awaited.map((member) => nameOfAbsent(member, inventory)).join(', ')
   const missing =
     `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} reachable (missing: ` +
     `${names}). Start them again. If they are permanently lost, \`starling nodes forget NODE\` ` +

@@ -107,7 +107,7 @@ function show({ scope, findings, quorum }: Report): string {
     const head = paint(severity, severity === 'problem' ? 'red' : 'yellow')
     return `${head} (${printable(cause)}): ${printable(say)}\n  → ${printable(todo)}\n\n`
   })
-  if (quorum !== undefined) lines.push(`${sayQuorum(quorum)}.\n`)
+  if (quorum !== undefined) lines.push(`${printable(sayQuorum(quorum))}.\n`)
   const verdict = findings.length === 0 ? ' No problems found.' : ''
   return `${lines.join('')}${printable(scope)}${verdict}\n`
 }

@@ -1,5 +1,6 @@
 /** The cluster at a glance, as the agent that was asked sees it. */
 import type { Cluster } from '../../api/cluster.ts'
+import { printable } from '../../base/printable.ts'
 import { sayQuorum } from '../../client/quorum-words.ts'
 
 const paths = {
@@ -16,7 +17,7 @@ export function showCluster(cluster: Cluster): string {
     `nodes: ${present.map(([state, count]) => `${count} ${state}`).join(', ')}`,
     `jobs: ${jobs}`,
     ...(cluster.servicePath ? [showServicePath(cluster)] : []),
-    ...(cluster.quorum ? [`quorum: ${sayQuorum(cluster.quorum)}`] : []),
+    ...(cluster.quorum ? [`quorum: ${printable(sayQuorum(cluster.quorum))}`] : []),
     ...troubles.map((trouble) => `condition: ${trouble}`),
   ]
   return lines.map((line) => `${line}\n`).join('')

@@ -13,6 +13,7 @@ import type { StoreWrite } from '../../contract/effect.ts'
 import type { Founders } from './founders.ts'
 import { acceptedSchema, type VotersRequest, type VotersResponse } from './message.ts'
 import type { OldDisk } from './old-disk.ts'
+import type { Recovery } from './recovery.ts'
 import type { Voters } from './voters.ts'
 
 const ballotKey = 'voter-ballot'
@@ -37,6 +38,7 @@ export interface AcceptorInit {
   readonly voters: Voters
   readonly oldDisk: Pick<OldDisk, 'doubt'>
   readonly founders: Founders
+  readonly recovery: Pick<Recovery, 'agreesTo'>
   /** Whether a lease that this member may support still rests on a list before that generation. */
   readonly hasLeaseBefore: (generation: number, now: Millis) => boolean
 }
@@ -95,7 +97,7 @@ export class Acceptor {
     const list = this.#init.voters.current()
     const { accepted } = this.#ballot
     const isPromise = vote === 'yes' && members === undefined && base !== null
-    const quorumDigest = isPromise ? this.quorumDigest() : undefined
+    const quorumDigest = isPromise && !request.recovery ? this.quorumDigest() : undefined
     const provisional = vote === 'yes' ? this.#init.oldDisk.doubt : undefined
     return {
       type: 'voters-response',
@@ -114,12 +116,13 @@ export class Acceptor {
   }
 
   #vote(by: MemberId, request: VotersRequest, now: Millis): VotersResponse['vote'] {
-    const { voters, founders, hasLeaseBefore } = this.#init
+    const { voters, founders, recovery, hasLeaseBefore } = this.#init
     const { generation, round, members, base } = request
     const list = voters.current()
     const held = this.#ballot
     if ((list?.generation ?? null) !== base || generation < held.generation) return 'no'
     if (request.absent !== undefined && founders.abstains(request.absent)) return 'abstain'
+    if (request.recovery && !(list && recovery.agreesTo(request.recovery, list, now))) return 'no'
     const isSameGeneration = generation === held.generation
     if (isSameGeneration && compareRounds({ round, by }, held) < 0) return 'no'
     if (members !== undefined && hasLeaseBefore(base ?? 0, now)) return 'no'

@@ -135,13 +135,17 @@ export class Leases {
     const list = this.#listFor(body)
     if (list === undefined) return body.voters
     const { generation, members } = list
-    const asked = this.#askedFor(body, now)
-    const agreed = this.#agreedAt(body, asked, members, now) ?? Number.NEGATIVE_INFINITY
-    const hasMovedOn =
-      agreed >= asked.grantedAt || now >= asked.grantedAt + 2 * this.#init.config.leaseMs
+    const hasMovedOn = this.restsOnlyOn(members, body, now)
     const oldest = hasMovedOn ? generation : Math.min(generation, body.voters?.oldest ?? 0)
     const isSame = body.voters?.generation === generation && body.voters.oldest >= oldest
     return isSame ? body.voters : { generation, oldest }
+  }
+
+  /** Whether a quorum of these voters has agreed to all the time that the allocation's guard has left. */
+  restsOnlyOn(voters: readonly MemberId[], body: AllocationBody, now: Millis): boolean {
+    const asked = this.#askedFor(body, now)
+    const agreed = this.#agreedAt(body, asked, voters, now) ?? Number.NEGATIVE_INFINITY
+    return agreed >= asked.grantedAt || now >= asked.grantedAt + 2 * this.#init.config.leaseMs
   }
 
   /** What the allocation's record has to say about the conversion of its job. */

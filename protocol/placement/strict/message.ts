@@ -21,6 +21,9 @@ const absent = optional(list(memberId, 2 * limits.voters))
 
 export const acceptedSchema = object({ round: natural, by: memberId, members }, open)
 
+/** See recovery.ts. `nodes` is a hash of all nodes that have to agree. */
+const recoverySchema = object({ members, nodes: text({ max: 64 }) }, open)
+
 const votersRequestSchema = object(
   {
     type: literal('voters-request'),
@@ -31,6 +34,7 @@ const votersRequestSchema = object(
     /** Left out to ask for a promise (prepare). Otherwise the list to accept. */
     members: optional(members),
     absent,
+    recovery: optional(recoverySchema),
     /** The record of the list that votes. */
     records: list(anything(), 1),
   },
@@ -64,6 +68,7 @@ export const voterMessages = {
   'voters-response': votersResponseSchema,
 }
 
+export type RecoveryTerms = Infer<typeof recoverySchema>
 export type VotersRequest = Infer<typeof votersRequestSchema>
 export type VotersResponse = Infer<typeof votersResponseSchema>
 export type VoterMessage = VotersRequest | VotersResponse

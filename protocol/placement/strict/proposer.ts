@@ -5,7 +5,7 @@
 import type { MemberId } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { compareRounds } from './acceptor.ts'
-import type { VotersRequest, VotersResponse } from './message.ts'
+import type { RecoveryTerms, VotersRequest, VotersResponse } from './message.ts'
 import { isQuorum, type VoterList } from './voters.ts'
 
 export interface Change {
@@ -24,6 +24,8 @@ export interface Change {
   readonly newcomer?: MemberId | undefined
   /** The list stays the same, and the proposer gets its vote back (old-disk.ts). */
   readonly renews?: boolean
+  /** The whole electorate has to agree (recovery.ts). */
+  readonly recovery?: RecoveryTerms
 }
 
 /** What the proposer has to do next. */
@@ -52,7 +54,7 @@ export class Proposal {
   }
 
   get request(): VotersRequest {
-    const { base, absent } = this.change
+    const { base, absent, recovery } = this.change
     return {
       type: 'voters-request',
       base: base?.generation ?? null,
@@ -60,6 +62,7 @@ export class Proposal {
       round: this.#round,
       ...(this.#members !== undefined && { members: [...this.#members] }),
       ...(absent !== undefined && { absent: [...absent] }),
+      ...(recovery !== undefined && { recovery }),
       records: base === undefined ? [] : [base.record],
     }
   }
@@ -90,12 +93,13 @@ export class Proposal {
     const isOurs = response.generation === this.generation && response.round === this.#round
     if (!isOurs || response.phase !== phase) return 'wait'
     this.#answers.set(from, response)
+    if (this.change.recovery !== undefined) return this.#progressOfRecovery()
     if (response.vote === 'abstain' && phase === 'prepare') this.#abstainers.add(from)
     const voting = this.change.electorate
       .filter((member) => !this.#abstainers.has(member))
       .slice(0, limits.voters)
     const answers = voting.flatMap((member) => this.#answers.get(member) ?? [])
-    const agreed = answers.filter(({ vote, provisional }) => vote === 'yes' || provisional)
+    const agreed = answers.filter(isAgreement)
     if (!isQuorum(agreed, voting.length)) return 'wait'
     if (phase === 'accept') return 'chosen'
     const { present, newcomer, waitsForAll } = this.change
@@ -108,6 +112,15 @@ export class Proposal {
     return this.#propose(agreed)
   }
 
+  /** It does not compare quorum writes, because only the new list can finish those that are undecided. */
+  #progressOfRecovery(): Progress {
+    const { electorate } = this.change
+    if (this.#answers.size < electorate.length) return 'wait'
+    const agreed = electorate.flatMap((each) => this.#answers.get(each) ?? []).filter(isAgreement)
+    if (agreed.length < electorate.length) return 'wait'
+    return this.#members === undefined ? this.#propose(agreed) : 'chosen'
+  }
+
   #propose(promises: readonly VotersResponse[]): Progress {
     const { newcomer, members } = this.change
     const accepted = promises.flatMap((promise) => promise.accepted ?? []).sort(compareRounds)
@@ -118,6 +131,10 @@ export class Proposal {
     this.#answers.clear()
     return 'ask'
   }
+}
+
+function isAgreement({ vote, provisional }: VotersResponse): boolean {
+  return vote === 'yes' || provisional !== undefined
 }
 
 /** See `Acceptor.quorumDigest`. */

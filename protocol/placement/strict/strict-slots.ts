@@ -15,6 +15,7 @@ import { Leases } from './leases.ts'
 import type { VoterMessage } from './message.ts'
 import { OldDisk } from './old-disk.ts'
 import { Promises } from './promises.ts'
+import { Recovery } from './recovery.ts'
 import { VoterKeeper } from './voter-keeper.ts'
 import { quorumUseKey, Voters, votersKey } from './voters.ts'
 
@@ -33,6 +34,7 @@ export class StrictSlots {
   readonly founders: Founders
   readonly acceptor: Acceptor
   readonly oldDisk: OldDisk
+  readonly recovery: Recovery
   readonly keeper: VoterKeeper
   readonly #init: StrictSlotsInit
   readonly #answers: Answers
@@ -46,12 +48,16 @@ export class StrictSlots {
     const hasLeaseBefore = (generation: number, now: Millis): boolean =>
       this.#hasLeaseBefore(generation, now)
     const oldDisk = new OldDisk(init)
-    const acceptor = new Acceptor({ voters, oldDisk, founders, hasLeaseBefore })
+    const canMoveLeasesTo = (members: readonly MemberId[], now: Millis): boolean =>
+      this.#canMoveLeasesTo(members, now)
+    const recovery = new Recovery({ ...init, canMoveLeasesTo })
+    const acceptor = new Acceptor({ voters, oldDisk, founders, recovery, hasLeaseBefore })
     this.#init = init
     this.voters = voters
     this.founders = founders
     this.acceptor = acceptor
     this.oldDisk = oldDisk
+    this.recovery = recovery
     this.#answers = new Answers(init.config)
     this.promises = new Promises({ ...init, acceptor, oldDisk })
     this.leases = new Leases({
@@ -69,6 +75,7 @@ export class StrictSlots {
       founders,
       acceptor,
       oldDisk,
+      recovery,
       isNeeded,
       hasLeaseBefore,
     })
@@ -163,6 +170,14 @@ export class StrictSlots {
 
   onDeadlines(now: Millis, out: EffectSink): void {
     this.keeper.onDeadline(now, out)
+  }
+
+  #canMoveLeasesTo(voters: readonly MemberId[], now: Millis): boolean {
+    const { context, inventory } = this.#init
+    return [...this.#allocations].every((id) => {
+      const { member, body } = inventory.allocation(id)!
+      return member !== context.self || this.leases.restsOnlyOn(voters, body, now)
+    })
   }
 
   #hasLeaseBefore(generation: number, now: Millis): boolean {

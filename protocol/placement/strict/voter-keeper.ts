@@ -22,6 +22,7 @@ import type { Founders } from './founders.ts'
 import type { VotersResponse } from './message.ts'
 import type { OldDisk } from './old-disk.ts'
 import { type Change, Proposal } from './proposer.ts'
+import type { Recovery } from './recovery.ts'
 import { type Due, fewVoters, Seats } from './seats.ts'
 import { type VoterList, type Voters, votersKey } from './voters.ts'
 
@@ -45,6 +46,7 @@ export interface VoterKeeperInit {
   readonly founders: Founders
   readonly oldDisk: OldDisk
   readonly acceptor: Acceptor
+  readonly recovery: Recovery
   /** Whether there is a list, or a singleton or a quorum request waits for one. */
   readonly isNeeded: () => boolean
   /** Whether a lease that this member may support still rests on a list before that generation. */
@@ -82,16 +84,21 @@ export class VoterKeeper {
     return this.#resignsUntil !== undefined
   }
 
-  /** Only voters have anything to do, and the death of a member that does not vote changes nothing. */
   onMembersChanged(members: readonly MemberId[], now: Millis): void {
-    const { context, voters, oldDisk, isNeeded } = this.#init
-    const list = voters.recorded() ?? []
-    if (list.length > 0 && !list.includes(context.self) && oldDisk.doubt !== 'rolled-back') return
-    const isAwaited = list.length === 0 && isNeeded()
-    const matters = (member: MemberId): boolean =>
-      list.includes(member) || context.stateOf(member) !== 'down'
-    if (!isAwaited && !members.some(matters)) return
+    if (!this.#isConcernedBy(members)) return
     this.#lookAt = this.#proposal === undefined ? now : earlier(this.#lookAt, now + retryMaxMs)
+  }
+
+  /** Except in a recovery, only voters have anything to do, and the death of another member changes nothing. */
+  #isConcernedBy(members: readonly MemberId[]): boolean {
+    const { context, voters, oldDisk, recovery, isNeeded } = this.#init
+    const base = voters.current()
+    if (base !== undefined && recovery.appliesTo(base)) return true
+    const list = base?.members ?? []
+    if (list.length === 0 && isNeeded()) return true
+    if (list.length > 0 && !list.includes(context.self) && oldDisk.doubt !== 'rolled-back')
+      return false
+    return members.some((member) => list.includes(member) || context.stateOf(member) !== 'down')
   }
 
   /** Gives up the attempt that is under way, and decides again. */
@@ -199,7 +206,7 @@ export class VoterKeeper {
 
   /** Returns the change that this member should try. If one will be due later, it sets the time to look again. */
   #wanted(now: Millis): Change | undefined {
-    const { context, voters, acceptor } = this.#init
+    const { context, voters, acceptor, oldDisk } = this.#init
     const base = voters.current()
     if (acceptor.isLeaving && !this.isResigning) return undefined
     if (base === undefined || base.members.length === 0) return this.#firstList(base, now)
@@ -207,18 +214,21 @@ export class VoterKeeper {
     const present = this.#present(electorate)
     if (present.length < majorityOf(electorate.length)) {
       this.#seats.onNoQuorum()
-      return undefined
+      return this.#recovery(base, now)
     }
+    // Its own vote counts only if all voters agree, and a forgotten one never will.
+    const recovery = oldDisk.doubt === 'rolled-back' ? this.#recovery(base, now) : undefined
+    if (recovery !== undefined) return recovery
     const to = (members: readonly MemberId[]): Change => ({ base, electorate, present, members })
     const without = (gone: MemberId): Change => to(electorate.filter((each) => each !== gone))
-    const dueAt = this.#init.oldDisk.renewsAt(now)
+    const dueAt = oldDisk.renewsAt(now)
     if (dueAt !== undefined && !this.isResigning)
       return this.#ifDue({ member: context.self, dueAt }, now)
         ? { ...to(electorate), renews: true }
         : undefined
     if (!present.includes(context.self)) return undefined
     if (base.hasForgotten) return to(electorate)
-    const left = electorate.find((member) => hasLeft(context, member))
+    const left = electorate.find((each) => hasLeft(context, each) || isGoneForGood(context, each))
     if (left !== undefined) return without(left)
     const dead = this.#ifDue(this.#seats.nextToRemove(electorate, now), now)
     if (dead !== undefined && !this.isResigning) return without(dead)
@@ -228,6 +238,14 @@ export class VoterKeeper {
     if (newcomer !== undefined)
       return { ...to([...electorate, newcomer].sort(compareText)), newcomer }
     return this.isResigning && electorate.length > 1 ? without(context.self) : undefined
+  }
+
+  #recovery(base: VoterList, now: Millis): Change | undefined {
+    const { recovery } = this.#init
+    if (this.isResigning || !recovery.appliesTo(base)) return undefined
+    // No event tells that an awaited node was drained or revoked.
+    this.#lookAt = now + retryMaxMs
+    return recovery.change(base)
   }
 
   #firstList(base: VoterList | undefined, now: Millis): Change | undefined {

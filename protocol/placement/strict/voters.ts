@@ -1,6 +1,7 @@
 /**
  * The voters: the members whose quorum grants the lease of a strict slot. They are all members of the cluster, or 21 of
- * them. One record has the list. Only a quorum of the list changes it (proposer.ts), or an operator's `nodes forget`.
+ * them. One record has the list. Only a quorum of the list changes it (proposer.ts). An operator's `nodes forget` takes
+ * one or two voters off at once. More need a vote, of all nodes if the quorum is lost (recovery.ts).
  */
 
 import type { MemberId } from '../../base/id.ts'
@@ -8,7 +9,7 @@ import { majorityOf } from '../../base/majority.ts'
 import { kinds } from '../../records/kinds.ts'
 import { votersOf } from '../../records/voters.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
-import { withoutForgotten } from '../state/forgotten.ts'
+import { forgottenAmong } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 
 export const votersKey = kinds.voters.key(votersOf)
@@ -18,9 +19,9 @@ export const quorumUseKey = kinds.quorumUse.key(votersOf)
 export interface VoterList {
   /** It rises with each change. 0 for a list that an agent of an earlier release has written without a vote. */
   readonly generation: number
-  /** Sorted, and without those that were forgotten. */
+  /** Sorted, and without as many of the forgotten ones as is safe. */
   readonly members: readonly MemberId[]
-  /** True if the record still names a member that was forgotten. */
+  /** True if the record still names a member that was taken off. */
   readonly hasForgotten: boolean
   readonly record: Written
 }
@@ -46,7 +47,9 @@ export class Voters {
     const record = generationOf(newest) === 0 ? newest : this.#highest(newest)
     const named = kinds.voters.read(record.body)?.members
     if (named === undefined) return undefined
-    const members = withoutForgotten(this.#context, named, record.stamp)
+    const forgotten = forgottenAmong(this.#context, named, record.stamp)
+    const takenOff = forgotten.slice(0, removableWithoutVote(named.length))
+    const members = named.filter((member) => !takenOff.includes(member))
     const hasForgotten = members.length < named.length
     return { generation: generationOf(record), members, hasForgotten, record }
   }
@@ -56,7 +59,7 @@ export class Voters {
     return this.current()?.members
   }
 
-  /** Whether forgetting the member can change who votes. Without a list, every member may be a candidate. */
+  /** Whether forgetting the member changes the list. Without a list, every member may be a candidate. */
   dependsOn(member: MemberId): boolean {
     const list = this.current()
     if (list === undefined || list.members.length === 0) return true
@@ -84,6 +87,11 @@ export class Voters {
     }
     return highest
   }
+}
+
+/** So many voters can be left out, and each quorum of the rest still overlaps each quorum of all. */
+function removableWithoutVote(voters: number): number {
+  return Math.min(voters - 1, voters % 2 === 0 ? 2 : 1)
 }
 
 function generationOf({ body }: Written): number {

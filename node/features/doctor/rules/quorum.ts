@@ -5,6 +5,8 @@ import { sayQuorum } from '../../../client/quorum-words.ts'
 import { type Facts, type Finding, nameOf, type Patient } from './facts.ts'
 import { living, problem, warning } from './rule.ts'
 
+const startOrForget = 'again. If a node is permanently lost, run `starling nodes forget NODE`.'
+
 export function quorumAtRisk(facts: Facts): Finding[] {
   const { quorum, nodes } = facts
   if (quorum === undefined || quorum.reached === quorum.voters) return []
@@ -12,7 +14,10 @@ export function quorumAtRisk(facts: Facts): Finding[] {
     quorum.elected ? votes && !isPresent(state) : state === 'down' && !isForgotten
   const absent = nodes.filter(counts)
   const say = `${sayQuorum(quorum)}.`
-  const todo = adviceFor(absent, facts)
+  const todo =
+    quorum.waitsFor === undefined
+      ? adviceFor(absent, facts)
+      : `Start ${named(quorum.waitsFor)} ${startOrForget}`
   if (quorum.reached < quorum.needed)
     return [problem('quorum-lost', `${say} Singletons and quorum writes do not work.`, todo)]
   if (!quorum.elected) return [warning('quorum-at-risk', say, todo)]
@@ -25,7 +30,7 @@ export function quorumAtRisk(facts: Facts): Finding[] {
 export function adviceFor(
   absent: readonly Patient[],
   facts: Facts,
-  afterNames = 'again. If a node is permanently lost, run `starling nodes forget NODE`.',
+  afterNames = startOrForget,
 ): string {
   const revoked = absent.filter(({ isRevoked }) => isRevoked)
   const others = absent.filter(({ isRevoked }) => !isRevoked)

@@ -1,0 +1,97 @@
+/** Voters are shut down, destroyed and forgotten at random, on both sides of network partitions. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { defaultConfig } from '../../../protocol/base/config.ts'
+import { Random } from '../../../protocol/base/random.ts'
+import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
+import { seedsOf } from '../worlds/seeds.ts'
+
+const losses = suite('protocol/placement/voter-losses')
+const second = 1000
+const { leaseMs } = defaultConfig
+
+function watch(agents, ms, history) {
+  for (let left = ms; left > 0; left -= 250) {
+    agents.advance(250)
+    assert.ok(agents.tasks().length <= 1, `${agents.tasks().join(' ')} after ${history.join(', ')}`)
+  }
+}
+
+function run(seed) {
+  const random = new Random(seed)
+  const all = [...'abcdefg'].slice(0, 3 + random.below(5))
+  const agents = new Agents({ seed, random, startMs: Date.UTC(2026, 0), isQuiet: true })
+  const destroyed = []
+  const history = []
+  const up = () => agents.network.running()
+  const off = () => all.filter((member) => !up().includes(member) && !destroyed.includes(member))
+  const some = (members, most) => random.sample([...members], 1 + random.below(Math.max(1, most)))
+  const forgetAt = (at) => {
+    for (const member of destroyed) agents.ask(at, { type: 'forget-node', member, copies: null })
+  }
+  const steps = {
+    partition() {
+      const side = some(all, all.length - 1)
+      agents.network.healAll()
+      agents.network.partition(
+        side,
+        all.filter((member) => !side.includes(member)),
+      )
+      return side
+    },
+    shutDown() {
+      const members = up().length > 1 ? some(up(), up().length - 1) : []
+      for (const member of members) {
+        agents.tell(member, { type: 'leave-requested', keepTasks: false })
+        watch(agents, 5 * second, history)
+      }
+      return members
+    },
+    start() {
+      const members = off()
+      for (const member of members) agents.start(member)
+      return members
+    },
+    destroy() {
+      const members = up().length > 1 ? some(up(), Math.min(3, up().length - 1)) : []
+      for (const member of members) agents.powerOff(member)
+      destroyed.push(...members)
+      return members
+    },
+    forget() {
+      const members = up()
+      for (const member of members) forgetAt(member)
+      return members
+    },
+  }
+
+  for (const member of all) agents.start(member)
+  agents.advance(20 * second)
+  agents.submit('a', { id: 'one', singleton: true })
+  agents.advance(5 * second)
+  // The order in which a second quorum is most likely, and then any.
+  const names = ['shutDown', 'start', 'partition', 'shutDown', 'start', 'destroy', 'forget']
+  const drawn = Array.from({ length: 4 }, () => random.pick(Object.keys(steps)))
+  for (const name of [...names.filter(() => random.chance(5, 6)), ...drawn]) {
+    history.push(`${name} ${steps[name]().join('')}`)
+    watch(agents, random.pick([0, 2, 20, 70]) * second, history)
+  }
+  watch(agents, 16 * leaseMs, history)
+
+  agents.network.healAll()
+  steps.start()
+  watch(agents, 4 * leaseMs, history)
+  forgetAt(up()[0])
+  watch(agents, 8 * leaseMs, history)
+  assert.is(agents.tasks().length, 1, history.join(', '))
+  const voters = all.length - destroyed.length
+  for (const member of up()) {
+    const quorum = agents.core(member).view().quorum()
+    assert.equal([quorum.voters, quorum.reached], [voters, voters], history.join(', '))
+  }
+}
+
+for (const seed of seedsOf(1, 35))
+  losses(`seed ${seed}: a singleton never runs twice, and runs at the end`, () => run(seed))
+
+losses.run()

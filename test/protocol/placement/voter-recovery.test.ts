@@ -1,0 +1,196 @@
+/** Forgetting a lost quorum gives no second quorum, whatever the lost voters did behind a network partition. */
+import { suite } from 'uvu'
+import * as assert from 'uvu/assert'
+import { defaultConfig } from '../../../protocol/base/config.ts'
+import { Registers } from '../../../scripts/testbed/worlds/registers.ts'
+
+const recovery = suite('protocol/placement/voter-recovery')
+const second = 1000
+const { leaseMs } = defaultConfig
+const singleton = { id: 'one', singleton: true }
+
+function start(members) {
+  const registers = new Registers({ startMs: Date.UTC(2026, 0) })
+  for (const member of members) registers.agents.start(member)
+  registers.agents.advance(20 * second)
+  return registers
+}
+
+function forget(agents, at, members) {
+  for (const member of members) agents.ask(at, { type: 'forget-node', member, copies: null })
+}
+
+function shutDown(agents, member) {
+  agents.tell(member, { type: 'leave-requested', keepTasks: false })
+  agents.advance(5 * second)
+}
+
+const quorumAt = (agents, member) => agents.core(member).view().quorum()
+
+/** Lets time pass, and fails if the singleton runs twice meanwhile. */
+function watch(agents, ms) {
+  for (let left = ms; left > 0; left -= 100) {
+    agents.advance(100)
+    assert.ok(agents.tasks().length <= 1, agents.tasks().join(' '))
+  }
+}
+
+/** Makes that member the host. The others get work again afterwards. */
+function runOn(agents, host) {
+  const others = agents.members().filter((member) => member !== host)
+  const cordon = (cordoned) => {
+    for (const member of others)
+      agents.ask(host, { type: 'cordon-node', member, cordoned, copies: null })
+    agents.advance(second)
+  }
+  cordon(true)
+  agents.submit(host, singleton)
+  agents.advance(5 * second)
+  assert.equal(agents.tasks(), [`one.0@${host}`])
+  cordon(false)
+}
+
+function writes(registers, member) {
+  const operation = registers.write({ member, key: 'x' }, member)
+  registers.agents.advance(12 * second)
+  return operation.result === 'ok'
+}
+
+recovery('the last voter has admitted a node that the others saw shut down', () => {
+  const { agents } = start('abcd')
+  agents.submit('a', singleton)
+  agents.advance(5 * second)
+  for (const member of 'bad') shutDown(agents, member)
+  // They learn that c is the only voter.
+  for (const member of 'ad') agents.start(member)
+  agents.network.partition([...'ad'], [...'bc'])
+  agents.start('b')
+  agents.advance(20 * second)
+  agents.powerOff('c')
+  agents.advance(20 * second)
+  for (const at of 'ab') forget(agents, at, 'c')
+  watch(agents, 16 * leaseMs)
+  assert.equal([agents.tasks(), quorumAt(agents, 'a').waitsFor], [['one.0@b'], ['b']])
+  agents.network.healAll()
+  watch(agents, 6 * leaseMs)
+  assert.is(agents.tasks().length, 1)
+})
+
+recovery('two forgotten voters of five leave no quorum beside the third', () => {
+  const registers = start('abcde')
+  const { agents } = registers
+  runOn(agents, 'c')
+  agents.network.partition([...'ab'], [...'cde'])
+  watch(agents, 16 * leaseMs)
+  assert.is(quorumAt(agents, 'c').voters, 3)
+  for (const member of 'de') shutDown(agents, member)
+  assert.is(quorumAt(agents, 'c').voters, 1)
+  forget(agents, 'a', 'de')
+  watch(agents, 6 * leaseMs)
+  assert.equal(agents.tasks(), ['one.0@c'])
+  assert.equal(quorumAt(agents, 'a').waitsFor, ['c'])
+  assert.equal([writes(registers, 'a'), writes(registers, 'c')], [false, true])
+  agents.network.healAll()
+  watch(agents, 6 * leaseMs)
+  assert.is(quorumAt(agents, 'a').failureTolerance, 1)
+})
+
+recovery('a recovery waits for a node without a vote, until it is forgotten too', () => {
+  const registers = start('abcd')
+  const { agents } = registers
+  assert.ok(writes(registers, 'a'))
+  runOn(agents, 'b')
+  shutDown(agents, 'd')
+  for (const member of 'bc') agents.powerOff(member)
+  agents.advance(20 * second)
+  forget(agents, 'a', 'bc')
+  agents.advance(16 * leaseMs)
+  assert.equal(agents.tasks(), [])
+  assert.equal(quorumAt(agents, 'a').waitsFor, ['d'])
+  assert.match(agents.core('a').view().why('one').note, '(missing: d)')
+  forget(agents, 'a', 'd')
+  agents.advance(5 * second)
+  assert.equal(agents.tasks(), ['one.0@a'])
+  assert.ok(writes(registers, 'a'))
+})
+
+recovery('a node that was drained and shut down does not delay a recovery', () => {
+  const registers = start('abcd')
+  const { agents } = registers
+  agents.ask('a', { type: 'drain-node', member: 'd', draining: true, copies: null })
+  agents.advance(second)
+  shutDown(agents, 'd')
+  for (const member of 'bc') agents.powerOff(member)
+  agents.advance(20 * second)
+  forget(agents, 'a', 'bc')
+  agents.advance(second)
+  assert.ok(writes(registers, 'a'))
+})
+
+for (const [members, lost] of [
+  ['abc', 'bc'],
+  ['abcdefg', 'defg'],
+])
+  recovery(`a singleton runs on if ${lost} of ${members} are forgotten within its lease`, () => {
+    const { agents } = start(members)
+    runOn(agents, 'a')
+    const { length } = agents.starts
+    for (const member of lost) agents.kill(member)
+    agents.advance(5 * second)
+    forget(agents, 'a', lost)
+    watch(agents, 6 * leaseMs)
+    assert.equal([agents.tasks(), agents.starts.length], [['one.0@a'], length])
+    assert.is(quorumAt(agents, 'a').voters, members.length - lost.length)
+  })
+
+recovery('a network partition heals while a lease from the forgotten voters is still valid', () => {
+  const { agents } = start('abcdefg')
+  for (const member of 'defg')
+    agents.ask('a', { type: 'cordon-node', member, cordoned: true, copies: null })
+  agents.advance(second)
+  agents.network.partition([...'ab'], [...'cdefg'])
+  agents.advance(10 * second)
+  for (const at of 'ac') agents.submit(at, singleton)
+  agents.advance(10 * second)
+  assert.equal(agents.tasks(), ['one.0@c'])
+  for (const member of 'defg') agents.kill(member)
+  agents.advance(2 * second)
+  for (const at of 'ac') forget(agents, at, 'defg')
+  agents.network.healAll()
+  watch(agents, 6 * leaseMs)
+  assert.is(agents.tasks().length, 1)
+  assert.is(quorumAt(agents, 'a').voters, 3)
+})
+
+recovery('a recovery waits for the end of a lease that the new voters have not granted', () => {
+  const { agents } = start('abc')
+  for (const member of 'def') agents.start(member)
+  agents.advance(2 * second)
+  runOn(agents, 'f')
+  for (const member of 'abc') agents.kill(member)
+  agents.advance(5 * second)
+  forget(agents, 'd', 'abc')
+  agents.advance(5 * second)
+  assert.equal([agents.tasks(), quorumAt(agents, 'd').reached], [['one.0@f'], 0])
+  watch(agents, 4 * leaseMs)
+  assert.equal([agents.tasks().length, quorumAt(agents, 'd').reached], [1, 3])
+})
+
+recovery('a survivor with an old disk gets its vote back when two of five are forgotten', () => {
+  const registers = start('abcde')
+  const { agents } = registers
+  const restore = agents.copyDisk('a')
+  agents.advance(second)
+  agents.ask('a', { type: 'label-node', member: 'a', labels: { copied: 'yes' }, copies: null })
+  agents.advance(second)
+  for (const member of 'ade') agents.powerOff(member)
+  restore()
+  agents.start('a')
+  agents.advance(20 * second)
+  assert.not.ok(writes(registers, 'b'))
+  forget(agents, 'b', 'de')
+  agents.advance(20 * second)
+  assert.ok(writes(registers, 'b'))
+})
+
+recovery.run()
