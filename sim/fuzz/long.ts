@@ -70,6 +70,7 @@ export function drawLongScenario(seed: number, limits: MixedLimits = usualMember
       }),
       ...(skipsTime ? drawSkips(random, drawn) : []),
       ...drawDiskLosses(random),
+      ...drawQuorumLoss(seed, members, drawn),
     ],
     start: 'warm',
     durations: { safety: `${safety}s`, liveness: '400s' },
@@ -131,6 +132,17 @@ function drawSkips(random: Random, drawn: readonly Absence[]): object[] {
       by: random.pick(skips),
     }
   })
+}
+
+/** In one run of six, at least half of the machines are replaced and forgotten during an absence. */
+function drawQuorumLoss(seed: number, members: number, drawn: readonly Absence[]): object[] {
+  const random = new Random(seed ^ 0x71756f72)
+  if (!random.chance(1, 6)) return []
+  const { at, lasts } = random.pick([...drawn])!
+  const half = Math.ceil(members / 2)
+  const target = { count: half + random.below(members - half) }
+  const strike = { at: `${at + random.below(lasts)}s`, target }
+  return [{ fault: 'replace', ...strike, sameName: random.chance(1, 2), forget: true }]
 }
 
 function drawDiskLosses(random: Random): object[] {

@@ -11,7 +11,6 @@ import { policyPrefixOf } from '../../protocol/network-policy/restrictions.ts'
 import { folderOf, foldersOf } from '../../protocol/records/job/job-id.ts'
 import { kinds } from '../../protocol/records/kinds.ts'
 import { wholeCluster } from '../../protocol/records/trust.ts'
-import { votersOf } from '../../protocol/records/voters.ts'
 import { holdersIn, shardsKey } from '../../protocol/shards/setting.ts'
 import type { OperatorAct } from '../scenario/workload-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
@@ -262,8 +261,7 @@ function isOfUsers(job: string): boolean {
 
 /** Whether at least half of the voters have lost their votes, or none have been chosen. */
 function lacksQuorum(view: ClusterView, { byId }: Simulator): boolean {
-  const list = kinds.voters.read(view.record(kinds.voters.key(votersOf))?.body ?? null)
-  const voters = list?.members ?? []
+  const voters = view.nodes().flatMap(({ id, votes }) => (votes ? id : []))
   return (
     2 * voters.filter((id) => byId.get(id)?.isDestroyed || byId.get(id)?.wasRolledBack).length >=
     voters.length
