@@ -66,15 +66,11 @@ export class Electorate {
     const older = this.olderNodes()
     if (older.length > 0)
       return noQuorum(`some agents do not support quorum writes: upgrade ${this.#named(older)}`)
-    const list = this.list()
-    if (list === undefined) return undefined
-    const { members } = list
+    const members = this.list()?.members
+    if (members === undefined) return undefined
+    const absent = members.filter((member) => !isPresent(this.#init.stateOf(member)))
     const needed = majorityOf(members.length)
-    if (members.filter((each) => isPresent(this.#init.stateOf(each))).length >= needed)
-      return undefined
-    const absent = this.#init.placement.strictSlots.recovery.awaited(list)
-    // The recovery is under way.
-    if (absent.length === 0) return undefined
+    if (members.length - absent.length >= needed) return undefined
     return noQuorum(
       `a quorum needs ${needed} of ${members.length} voters, and this node does not reach ${this.#named(absent)}. ` +
         'If they are permanently lost, run `starling nodes forget NODE`',

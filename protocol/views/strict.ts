@@ -49,8 +49,7 @@ export function explainStrict(
   if (why === undefined) return undefined
   const spec = inventory.job(why.job)?.spec
   if (spec === undefined || !isStrict(spec)) return why
-  const list = strictSlots.voters.current()
-  const recorded = list?.members ?? []
+  const recorded = strictSlots.voters.recorded() ?? []
   const voters =
     recorded.length > 0 ? recorded : strictSlots.founders.candidates().slice(0, limits.voters)
   const needed = majorityOf(voters.length)
@@ -58,10 +57,7 @@ export function explainStrict(
   const here = voters.length - absent.length
   const rule = `a singleton never runs twice at once, so it needs a quorum of ${needed} of ${voters.length} nodes`
   if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) }
-  const awaited = list && recorded.length > 0 ? strictSlots.recovery.awaited(list) : absent
-  // The recovery is under way.
-  if (awaited.length === 0) return why
-  const names = awaited.map((member) => nameOfAbsent(member, inventory)).join(', ')
+  const names = absent.map((member) => nameOfAbsent(member, inventory)).join(', ')
   const missing =
     `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} reachable (missing: ` +
     `${names}). Start them again. If they are permanently lost, \`starling nodes forget NODE\` ` +

@@ -49,7 +49,7 @@ export function strike(fault: FaultShape, scene: Scene): Undo {
     case 'destroy':
       return each(scene, (machine) => destroy(scene, machine))
     case 'replace':
-      return each(scene, (machine) => replace(scene, machine, fault))
+      return replace(scene, fault)
     case 'roll-back-disk':
       return each(scene, (machine) => rollBackDisk(scene, machine))
     case 'skip-time':
@@ -148,22 +148,26 @@ function destroy({ simulator, tally }: Scene, machine: Machine): Undo {
   return () => {}
 }
 
+/** The new machines join those that remain. If they reached only each other, they would be another cluster. */
 function replace(
   scene: Scene,
-  old: Machine,
   { sameName, forget }: Extract<FaultShape, { fault: 'replace' }>,
 ): Undo {
-  if (old.isDestroyed) return () => {}
-  const { simulator, random } = scene
-  destroy(scene, old)
-  old.isAbandoned = !forget
-  const others = simulator.machines.filter(({ isDestroyed }) => !isDestroyed)
-  const name = sameName ? old.name : undefined
-  const machine = simulator.addMachine(undefined, { joins: true, name })
-  simulator.network.placeBeside(machine.index, old.index)
-  machine.start([])
-  for (const seed of random.sample(others, 3)) simulator.links.dialler.join(machine, seed)
-  if (forget) forgetLater(scene, old)
+  const { simulator, random, targets } = scene
+  const lost = targets.filter(({ isDestroyed }) => !isDestroyed)
+  for (const old of lost) destroy(scene, old)
+  const remaining = simulator.machines.filter(({ isDestroyed }) => !isDestroyed)
+  for (const old of lost) {
+    old.isAbandoned = !forget
+    const others = simulator.machines.filter(({ isDestroyed }) => !isDestroyed)
+    const seeds = remaining.length > 0 ? [...remaining] : others
+    const name = sameName ? old.name : undefined
+    const machine = simulator.addMachine(undefined, { joins: true, name })
+    simulator.network.placeBeside(machine.index, old.index)
+    machine.start([])
+    for (const seed of random.sample(seeds, 3)) simulator.links.dialler.join(machine, seed)
+    if (forget) forgetLater(scene, old)
+  }
   return () => {}
 }
 

@@ -24,14 +24,14 @@ const keysOf = remembered((members: readonly MemberId[]): string[] =>
   members.map((member) => kinds.forgotten.key(member)),
 )
 
-/** Returns the members for which `isForgotten` is true. The list must never change. */
-export function forgottenAmong(
+/** Returns the members for which `isForgotten` is false. The list must never change. */
+export function withoutForgotten(
   context: Pick<PlacementContext, 'read'>,
   members: readonly MemberId[],
   after: Stamp,
 ): MemberId[] {
   const keys = keysOf(members)
-  return members.filter((_, i) => (context.read(keys[i]!)?.stamp ?? 0) > after)
+  return members.filter((_, i) => (context.read(keys[i]!)?.stamp ?? 0) <= after)
 }
 
 /** Whether the member is absent, and was forgotten after it had last described its node. */
@@ -67,21 +67,6 @@ export function isDecommissioned(context: Facts, member: MemberId): boolean {
 export function mayReturn(context: Facts, member: MemberId): boolean {
   if (isPresent(context.stateOf(member))) return false
   return isRecorded(context, member) && !isDecommissioned(context, member)
-}
-
-/**
- * The nodes that may run instances, now or when they return, including this one. `others` count even if nothing is known
- * of them.
- */
-export function possibleHosts(
-  context: Facts & Pick<PlacementContext, 'known'>,
-  nodes: readonly MemberId[],
-  others: readonly MemberId[],
-): MemberId[] {
-  const absent = nodes.filter((member) => mayReturn(context, member))
-  return [...new Set([...context.known(), ...others, ...absent])].filter(
-    (member) => !isDecommissioned(context, member) && !isGoneForGood(context, member),
-  )
 }
 
 /**

@@ -16,7 +16,7 @@ import { generationOf, isBelowPartition } from '../job/deployment.ts'
 import { isCurrent, type Job, jobVersion } from '../job/job.ts'
 import { isStrict } from '../job/strict.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
-import { possibleHosts } from '../state/forgotten.ts'
+import { isDecommissioned, isGoneForGood, mayReturn } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { Placed } from '../state/placed.ts'
 import { ofSlot } from '../state/placed-list.ts'
@@ -64,8 +64,13 @@ export function membersToAsk(
   if (!isUnconverted(slot, facts)) return []
   const { context, inventory } = facts
   // A member that has left runs nothing. But it may start an old version when it comes back, however late.
-  const hosts = possibleHosts(context, inventory.nodeIds(), voters)
-  return hosts.filter((member) => member !== context.self)
+  const absent = inventory.nodeIds().filter((member) => mayReturn(context, member))
+  return [...new Set([...context.known(), ...voters, ...absent])].filter(
+    (member) =>
+      member !== context.self &&
+      !isDecommissioned(context, member) &&
+      !isGoneForGood(context, member),
+  )
 }
 
 /** Returns one of those members that is absent. While there is one, this member promises the slot to nobody. */
