@@ -71,7 +71,7 @@ export class Retirer {
     return placement.inventory.allocationsOn(member).length > 0 || list?.sharded !== undefined
   }
 
-  /** Returns all that the voters' record names, if this node may remove records now. */
+  /** Returns the voters, if this node may remove records now. */
   #votersIfResponsible(): readonly MemberId[] | undefined {
     const { replica, membership, placement, timekeeper } = this.#parts
     const list = placement.strictSlots.voters.current()
@@ -84,7 +84,7 @@ export class Retirer {
     // An earlier release would keep the records, and never agree with the others.
     if (!present.every((member) => placement.inventory.node(member)?.hasCausalContext))
       return undefined
-    return kinds.voters.read(list.record.body)?.members
+    return list.members
   }
 
   /** The members that have records and are not present. The longest absence comes first. */

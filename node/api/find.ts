@@ -87,15 +87,15 @@ export function findNode(view: ClusterView, name: string): NodeView {
 
 /** Machines may have had one name in turn. Returns the ids of all that are gone, or else of the one that is meant. */
 export function findGoneNodes(view: ClusterView, name: string): string[] {
-  const down = view
+  const listed = view
     .nodeBriefs()
-    .filter(({ body, state }) => body?.name === name && state === 'down')
+    .filter(({ body, state }) => body?.name === name && (state === 'down' || state === 'left'))
   // A node that has left is listed only for a day.
   const unlisted = view
     .keys(kinds.node.prefix)
     .map((key) => kinds.node.idsOf(key)[0])
     .filter((id) => (id === name || nodeName(view, id) === name) && view.node(id) === undefined)
-  const gone = [...down.map(({ id }) => id), ...unlisted]
+  const gone = [...listed.map(({ id }) => id), ...unlisted]
   return gone.length > 0 ? gone : [findNode(view, name).id]
 }
 

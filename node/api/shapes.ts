@@ -81,6 +81,6 @@ export const quorumSchema = object({
   needed: whole,
   /** How many more voters can fail at the same time without the loss of the quorum. */
   failureTolerance: whole,
-  /** Only after a lost quorum was forgotten: the nodes that have to return or be forgotten too. */
+  /** Only after a lost quorum was forgotten: the nodes whose votes are missing to replace it. */
   waitsFor: optional(list(anyText, 100)),
 })

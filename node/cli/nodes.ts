@@ -4,11 +4,14 @@ import { Argument, type Command, InvalidArgumentError } from 'commander'
 import { amountOf } from '../../protocol/records/job/device-amounts.ts'
 import type { LabelChanges } from '../../protocol/records/node.ts'
 import type { Watcher } from '../api/cluster/watchers.ts'
+import type { Cluster } from '../api/cluster.ts'
 import type { Node } from '../api/nodes.ts'
 import type { Volume } from '../api/volumes.ts'
 import { conditionsIn } from '../base/conditions.ts'
 import { named } from '../base/named.ts'
+import { printable } from '../base/printable.ts'
 import type { Client } from '../client/client.ts'
+import { sayQuorum } from '../client/quorum-words.ts'
 import { compactBytes, compactCores } from '../client/units.ts'
 import { type CommonOptions, print, printJson, reading, talking } from './command.ts'
 import { isConfirmed } from './confirm.ts'
@@ -122,6 +125,8 @@ async function forget(client: Client, nodes: string[], { yes }: ForgetOptions) {
     await client.post(`${pathOf('nodes', node)}/forget`)
     print(`${node} forgotten\n`)
   }
+  const { quorum } = await client.get<Cluster>('/v1/cluster')
+  if (quorum?.waitsFor) process.stderr.write(`Quorum: ${printable(sayQuorum(quorum))}.\n`)
 }
 
 function addCordon(program: Command, verb: 'cordon' | 'uncordon', description: string): void {

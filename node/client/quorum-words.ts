@@ -9,7 +9,7 @@ export function sayQuorum(quorum: QuorumView): string {
   const up = `${reached} of ${all} ${verb(voters === 1 ? 1 : reached, 'is', 'are')} up`
   if (!elected) return `${up}, and the voters are not elected yet`
   if (waitsFor !== undefined)
-    return `${up}, and the forgotten voters cannot be replaced without ${named(waitsFor)}`
+    return `${up}, and replacing the forgotten voters needs the vote of ${named(waitsFor)}`
   if (reached < needed) return `${up}, but a quorum needs ${needed}`
   return `${up}, which tolerates ${counted(failureTolerance, 'more failure')}`
 }

@@ -69,7 +69,7 @@ function forget({ member }: CommandOf<'forget-node'>, facts: Facts): Outcome {
     return { problem: refusal('exists', detail) }
   }
   const accepted = { created: false, id: member, version: null }
-  // It is written again each time, because it has to be newer than the list of voters.
+  // It is written again each time, because it has to be newer than the node's own record.
   return { writes: [{ key: kinds.forgotten.key(member), body: {} }], accepted: () => accepted }
 }
 

@@ -455,6 +455,6 @@ export interface QuorumView {
   readonly needed: number
   /** How many more voters can fail at the same time without the loss of the quorum. */
   readonly failureTolerance: number
-  /** Only after a lost quorum was forgotten: the names of up to 100 nodes that have to return or be forgotten too. */
+  /** Only after a lost quorum was forgotten: the names of up to 100 nodes whose votes are missing to replace it. */
   readonly waitsFor?: string[]
 }

@@ -6,6 +6,7 @@ import { majorityOf } from '../base/majority.ts'
 import { isPresent, type MemberState } from '../base/member-state.ts'
 import type { Problem } from '../contract/request.ts'
 import type { Placement } from '../placement/placement.ts'
+import { sayRecoveryWaits } from '../placement/strict/recovery.ts'
 import { nameOfAbsent, quorumUseKey, type VoterList } from '../placement/strict/voters.ts'
 import { isByQuorum } from '../records/by-quorum.ts'
 import { kindOf } from '../records/kinds.ts'
@@ -71,10 +72,13 @@ export class Electorate {
     const absent = members.filter((member) => !isPresent(this.#init.stateOf(member)))
     const needed = majorityOf(members.length)
     if (members.length - absent.length >= needed) return undefined
-    return noQuorum(
-      `a quorum needs ${needed} of ${members.length} voters, and this node does not reach ${this.#named(absent)}. ` +
-        'If they are permanently lost, run `starling nodes forget NODE`',
-    )
+    const awaited = this.#init.placement.strictSlots.keeper.awaitedByRecovery()
+    // The recovery is under way.
+    if (awaited?.length === 0) return undefined
+    const why = awaited
+      ? sayRecoveryWaits(this.#named(awaited))
+      : `a quorum needs ${needed} of ${members.length} voters, and this node does not reach ${this.#named(absent)}`
+    return noQuorum(`${why}. If they are permanently lost, run \`starling nodes forget NODE\``)
   }
 
   timeoutProblem(rolledBack: MemberId | undefined): Problem {

@@ -7,9 +7,6 @@ import { isPresent } from '../base/member-state.ts'
 import type { ClusterView, QuorumView } from '../contract/view.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { Placement } from '../placement/placement.ts'
-import { nameOfAbsent } from '../placement/strict/voters.ts'
-
-const namedMax = 100
 
 interface Sources {
   readonly self: MemberId
@@ -18,16 +15,12 @@ interface Sources {
 }
 
 export function viewQuorum({ membership, placement }: Sources): QuorumView {
-  const { voters, founders, recovery } = placement.strictSlots
-  const list = voters.current()
-  const recorded = list?.members ?? []
+  const { voters, founders } = placement.strictSlots
+  const recorded = voters.recorded() ?? []
   const members = recorded.length > 0 ? recorded : founders.candidates().slice(0, limits.voters)
   const reached = members.filter((member) => isPresent(membership.stateOf(member))).length
   const needed = majorityOf(members.length)
-  const isRecovering = reached < needed && list !== undefined && recovery.appliesTo(list)
-  const waitsFor = (isRecovering ? recovery.awaited(list) : [])
-    .slice(0, namedMax)
-    .map((member) => nameOfAbsent(member, placement.inventory))
+  const waitsFor = placement.strictSlots.namesAwaitedByRecovery() ?? []
   return {
     // A cluster of one node needs no election.
     elected: recorded.length > 0 || (members.length === 1 && !founders.awaitsCluster),

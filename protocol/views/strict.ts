@@ -9,6 +9,8 @@ import { isStrict } from '../placement/job/strict.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { PlacementContext } from '../placement/state/context.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
+import { forgetHint } from '../placement/strict/conversion.ts'
+import { sayRecoveryWaits } from '../placement/strict/recovery.ts'
 import { nameOfAbsent } from '../placement/strict/voters.ts'
 
 /**
@@ -57,11 +59,14 @@ export function explainStrict(
   const here = voters.length - absent.length
   const rule = `a singleton never runs twice at once, so it needs a quorum of ${needed} of ${voters.length} nodes`
   if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) }
+  const awaited = strictSlots.namesAwaitedByRecovery()
+  if (awaited?.length === 0) return why
   const names = absent.map((member) => nameOfAbsent(member, inventory)).join(', ')
-  const missing =
-    `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} reachable (missing: ` +
-    `${names}). Start them again. If they are permanently lost, \`starling nodes forget NODE\` ` +
-    'removes them from the quorum'
+  const missing = awaited
+    ? `${sayRecoveryWaits(awaited.join(', '))}; ${forgetHint}`
+    : `${rule}, and only ${here} ${here === 1 ? 'is' : 'are'} reachable (missing: ` +
+      `${names}). Start them again. If they are permanently lost, \`starling nodes forget NODE\` ` +
+      'removes them from the quorum'
   return {
     ...why,
     note: missing,

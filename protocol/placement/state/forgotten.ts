@@ -4,34 +4,18 @@
  */
 import type { MemberId, Stamp } from '../../base/id.ts'
 import { isPresent } from '../../base/member-state.ts'
-import { remembered } from '../../base/remembered.ts'
 import { kinds } from '../../records/kinds.ts'
 import { wholeCluster } from '../../records/trust.ts'
 import { votersOf } from '../../records/voters.ts'
 import type { PlacementContext } from './context.ts'
 
 /** Whether an operator has said, after that time, that the member is gone for good. */
-export function isForgotten(
+function isForgotten(
   context: Pick<PlacementContext, 'read'>,
   member: MemberId,
   after: Stamp,
 ): boolean {
   return (context.read(kinds.forgotten.key(member))?.stamp ?? 0) > after
-}
-
-/** A new key has to be hashed for its lookup, and each quorum write checks the voters many times. */
-const keysOf = remembered((members: readonly MemberId[]): string[] =>
-  members.map((member) => kinds.forgotten.key(member)),
-)
-
-/** Returns the members for which `isForgotten` is false. The list must never change. */
-export function withoutForgotten(
-  context: Pick<PlacementContext, 'read'>,
-  members: readonly MemberId[],
-  after: Stamp,
-): MemberId[] {
-  const keys = keysOf(members)
-  return members.filter((_, i) => (context.read(keys[i]!)?.stamp ?? 0) <= after)
 }
 
 /** Whether the member is absent, and was forgotten after it had last described its node. */

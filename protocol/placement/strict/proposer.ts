@@ -72,6 +72,10 @@ export class Proposal {
     return this.#members === undefined && newcomer ? [...present, newcomer] : present
   }
 
+  get unanswered(): MemberId[] {
+    return this.recipients.filter((member) => !this.#answers.has(member))
+  }
+
   /**
    * Takes the change for its own if that is the same first list, and nobody has refused. So the answers of slow members
    * still count. The first quorum write of a cluster waits for this vote.

@@ -2,23 +2,26 @@
  * Replaces a voter list whose quorum was lost and forgotten.
  *
  * The lost voters may have chosen further lists behind a network partition, and granted leases there. Any absent node
- * can be the only voter of such a list. So no quorum is enough: every node that was not forgotten has to agree. A node
+ * can be the only voter of such a list, also one that was drained or revoked. So no quorum is enough: every node that was not forgotten has to agree. A node
  * with a later list refuses, and sends that list.
  */
 import { fingerprint } from '../../base/hash.ts'
 import { compareText, type MemberId, type Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
+import { majorityOf } from '../../base/majority.ts'
 import { isPresent } from '../../base/member-state.ts'
 import type { PlacementContext } from '../state/context.ts'
-import { isGoneForGood, possibleHosts } from '../state/forgotten.ts'
+import { isGoneForGood } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 import type { RecoveryTerms } from './message.ts'
+import type { OldDisk } from './old-disk.ts'
 import type { Change } from './proposer.ts'
 import type { VoterList } from './voters.ts'
 
 export interface RecoveryInit {
   readonly context: Pick<PlacementContext, 'read' | 'stateOf' | 'known'>
   readonly inventory: Pick<Inventory, 'node' | 'nodeIds'>
+  readonly oldDisk: Pick<OldDisk, 'doubt'>
   /** Whether each lease of this node has expired, or also rests on a quorum of these voters. */
   readonly canMoveLeasesTo: (voters: readonly MemberId[], now: Millis) => boolean
 }
@@ -30,14 +33,19 @@ export class Recovery {
     this.#init = init
   }
 
-  /** Whether forgotten nodes still count towards the quorum of the list. */
-  appliesTo({ members }: VoterList): boolean {
-    return members.some((member) => isGoneForGood(this.#init.context, member))
+  /** Whether a voter was forgotten, and the others may be unable to remove it. */
+  isNeeded({ members }: VoterList): boolean {
+    const { context, oldDisk } = this.#init
+    const absent = this.#absent(members)
+    const hasQuorum = members.length - absent.length >= majorityOf(members.length)
+    // A vote from an old disk counts only if all voters agree, and a forgotten one never will.
+    if (hasQuorum && oldDisk.doubt !== 'rolled-back') return false
+    return absent.some((member) => isGoneForGood(context, member))
   }
 
-  /** The nodes that have to return or be forgotten before the list has a quorum again. */
-  awaited(list: VoterList): MemberId[] {
-    return this.#absent(this.appliesTo(list) ? this.#nodes(list) : list.members)
+  /** The nodes that have to return or be forgotten. */
+  absent(list: VoterList): MemberId[] {
+    return this.#absent(this.#nodes(list))
   }
 
   /** Returns undefined while a node is absent. */
@@ -66,12 +74,15 @@ export class Recovery {
 
   #nodes({ members }: VoterList): MemberId[] {
     const { context, inventory } = this.#init
-    const survivors = members.filter((member) => !isGoneForGood(context, member))
-    const hosts = possibleHosts(context, inventory.nodeIds(), [])
-    return [...new Set([...survivors, ...hosts])].sort(compareText)
+    const all = new Set([...members, ...inventory.nodeIds(), ...context.known()])
+    return [...all].filter((member) => !isGoneForGood(context, member)).sort(compareText)
   }
 
   #absent(members: readonly MemberId[]): MemberId[] {
     return members.filter((member) => !isPresent(this.#init.context.stateOf(member)))
   }
+}
+
+export function sayRecoveryWaits(names: string): string {
+  return `replacing the forgotten voters needs the vote of ${names}`
 }

@@ -1,6 +1,7 @@
 /** Strict slots as a whole, and the voters that grant their leases. */
 import type { Config } from '../../base/config.ts'
 import type { AllocationId, JobId, MemberId, Millis } from '../../base/id.ts'
+import { isPresent } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { EffectSink, StoreWrite } from '../../contract/effect.ts'
 import { isEnded } from '../../records/allocation.ts'
@@ -17,7 +18,9 @@ import { OldDisk } from './old-disk.ts'
 import { Promises } from './promises.ts'
 import { Recovery } from './recovery.ts'
 import { VoterKeeper } from './voter-keeper.ts'
-import { quorumUseKey, Voters, votersKey } from './voters.ts'
+import { nameOfAbsent, quorumUseKey, Voters, votersKey } from './voters.ts'
+
+const namedMax = 100
 
 export interface StrictSlotsInit {
   readonly config: Config
@@ -50,7 +53,7 @@ export class StrictSlots {
     const oldDisk = new OldDisk(init)
     const canMoveLeasesTo = (members: readonly MemberId[], now: Millis): boolean =>
       this.#canMoveLeasesTo(members, now)
-    const recovery = new Recovery({ ...init, canMoveLeasesTo })
+    const recovery = new Recovery({ ...init, oldDisk, canMoveLeasesTo })
     const acceptor = new Acceptor({ voters, oldDisk, founders, recovery, hasLeaseBefore })
     this.#init = init
     this.voters = voters
@@ -90,6 +93,16 @@ export class StrictSlots {
     return (
       this.areThere || this.voters.isRecorded || this.#init.context.read(quorumUseKey) !== undefined
     )
+  }
+
+  /** See `VoterKeeper.awaitedByRecovery`. */
+  namesAwaitedByRecovery(): string[] | undefined {
+    const { context, inventory } = this.#init
+    const nameOf = (member: MemberId): string =>
+      isPresent(context.stateOf(member))
+        ? (inventory.node(member)?.name ?? member)
+        : nameOfAbsent(member, inventory)
+    return this.keeper.awaitedByRecovery()?.slice(0, namedMax).map(nameOf)
   }
 
   adopt(other: StrictSlots): void {

@@ -62,6 +62,8 @@ export class VoterKeeper {
   #electsAt: Millis | undefined
   #proposal: Proposal | undefined
   #attempts = 0
+  /** Who has not answered the last attempt at a recovery, perhaps because of a full disk. */
+  #unanswered: readonly MemberId[] = []
   /** The highest ballot of which an acceptor has told. */
   #highest = { generation: 0, round: 0 }
   /** When it is this member's turn to make the change that is due. */
@@ -79,6 +81,15 @@ export class VoterKeeper {
     return this.#lookAt
   }
 
+  /** The nodes that hold up a recovery: they are absent, or do not answer. Undefined if none is needed. */
+  awaitedByRecovery(): readonly MemberId[] | undefined {
+    const { voters, recovery } = this.#init
+    const list = voters.current()
+    if (list === undefined || !recovery.isNeeded(list)) return undefined
+    const absent = recovery.absent(list)
+    return absent.length > 0 ? absent : this.#unanswered
+  }
+
   /** True while a shutdown has to wait. */
   get isResigning(): boolean {
     return this.#resignsUntil !== undefined
@@ -93,7 +104,7 @@ export class VoterKeeper {
   #isConcernedBy(members: readonly MemberId[]): boolean {
     const { context, voters, oldDisk, recovery, isNeeded } = this.#init
     const base = voters.current()
-    if (base !== undefined && recovery.appliesTo(base)) return true
+    if (base !== undefined && recovery.isNeeded(base)) return true
     const list = base?.members ?? []
     if (list.length === 0 && isNeeded()) return true
     if (list.length > 0 && !list.includes(context.self) && oldDisk.doubt !== 'rolled-back')
@@ -105,6 +116,7 @@ export class VoterKeeper {
   onListChanged(now: Millis): void {
     this.#proposal = undefined
     this.#attempts = 0
+    this.#unanswered = []
     this.#turnAt = undefined
     this.#lookAt = now
   }
@@ -120,6 +132,7 @@ export class VoterKeeper {
   onDeadline(now: Millis, out: EffectSink): void {
     if (this.#lookAt === undefined || now < this.#lookAt) return
     const last = this.#proposal
+    if (last?.change.recovery) this.#unanswered = last.unanswered
     const newcomer = last?.change.newcomer
     // It may be the one that did not answer, so others come first.
     if (newcomer !== undefined && this.#attempts > 2)
@@ -206,19 +219,18 @@ export class VoterKeeper {
 
   /** Returns the change that this member should try. If one will be due later, it sets the time to look again. */
   #wanted(now: Millis): Change | undefined {
-    const { context, voters, acceptor, oldDisk } = this.#init
+    const { context, voters, acceptor, oldDisk, recovery } = this.#init
     const base = voters.current()
     if (acceptor.isLeaving && !this.isResigning) return undefined
     if (base === undefined || base.members.length === 0) return this.#firstList(base, now)
     const electorate = base.members
     const present = this.#present(electorate)
+    const recovered = recovery.isNeeded(base) ? this.#recovery(base, now) : undefined
     if (present.length < majorityOf(electorate.length)) {
       this.#seats.onNoQuorum()
-      return this.#recovery(base, now)
+      return recovered
     }
-    // Its own vote counts only if all voters agree, and a forgotten one never will.
-    const recovery = oldDisk.doubt === 'rolled-back' ? this.#recovery(base, now) : undefined
-    if (recovery !== undefined) return recovery
+    if (recovered !== undefined) return recovered
     const to = (members: readonly MemberId[]): Change => ({ base, electorate, present, members })
     const without = (gone: MemberId): Change => to(electorate.filter((each) => each !== gone))
     const dueAt = oldDisk.renewsAt(now)
@@ -227,7 +239,6 @@ export class VoterKeeper {
         ? { ...to(electorate), renews: true }
         : undefined
     if (!present.includes(context.self)) return undefined
-    if (base.hasForgotten) return to(electorate)
     const left = electorate.find((each) => hasLeft(context, each) || isGoneForGood(context, each))
     if (left !== undefined) return without(left)
     const dead = this.#ifDue(this.#seats.nextToRemove(electorate, now), now)
@@ -241,11 +252,13 @@ export class VoterKeeper {
   }
 
   #recovery(base: VoterList, now: Millis): Change | undefined {
-    const { recovery } = this.#init
-    if (this.isResigning || !recovery.appliesTo(base)) return undefined
-    // No event tells that an awaited node was drained or revoked.
+    const { context, recovery } = this.#init
+    if (this.isResigning) return undefined
+    // No event tells that the record of an absent node has come or gone.
     this.#lookAt = now + retryMaxMs
-    return recovery.change(base)
+    const change = recovery.change(base)
+    // Each attempt asks all nodes, so only a few make one.
+    return change?.present.slice(0, limits.voters).includes(context.self) ? change : undefined
   }
 
   #firstList(base: VoterList | undefined, now: Millis): Change | undefined {

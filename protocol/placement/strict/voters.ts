@@ -1,7 +1,7 @@
 /**
  * The voters: the members whose quorum grants the lease of a strict slot. They are all members of the cluster, or 21 of
- * them. One record has the list. Only a quorum of the list changes it (proposer.ts). An operator's `nodes forget` takes
- * one or two voters off at once. More need a vote, of all nodes if the quorum is lost (recovery.ts).
+ * them. One record has the list. Only a quorum of the list changes it (proposer.ts). If the quorum is lost and forgotten,
+ * all other nodes together do (recovery.ts).
  */
 
 import type { MemberId } from '../../base/id.ts'
@@ -9,7 +9,6 @@ import { majorityOf } from '../../base/majority.ts'
 import { kinds } from '../../records/kinds.ts'
 import { votersOf } from '../../records/voters.ts'
 import type { PlacementContext, Written } from '../state/context.ts'
-import { forgottenAmong } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 
 export const votersKey = kinds.voters.key(votersOf)
@@ -19,10 +18,8 @@ export const quorumUseKey = kinds.quorumUse.key(votersOf)
 export interface VoterList {
   /** It rises with each change. 0 for a list that an agent of an earlier release has written without a vote. */
   readonly generation: number
-  /** Sorted, and without as many of the forgotten ones as is safe. */
+  /** Sorted. A forgotten one counts until a vote has removed it. */
   readonly members: readonly MemberId[]
-  /** True if the record still names a member that was taken off. */
-  readonly hasForgotten: boolean
   readonly record: Written
 }
 
@@ -45,13 +42,8 @@ export class Voters {
     if (newest === undefined) return undefined
     // A slow proposer can write an earlier generation with a later stamp.
     const record = generationOf(newest) === 0 ? newest : this.#highest(newest)
-    const named = kinds.voters.read(record.body)?.members
-    if (named === undefined) return undefined
-    const forgotten = forgottenAmong(this.#context, named, record.stamp)
-    const takenOff = forgotten.slice(0, removableWithoutVote(named.length))
-    const members = named.filter((member) => !takenOff.includes(member))
-    const hasForgotten = members.length < named.length
-    return { generation: generationOf(record), members, hasForgotten, record }
+    const members = kinds.voters.read(record.body)?.members
+    return members && { generation: generationOf(record), members, record }
   }
 
   /** The members of the current list. */
@@ -59,11 +51,10 @@ export class Voters {
     return this.current()?.members
   }
 
-  /** Whether forgetting the member changes the list. Without a list, every member may be a candidate. */
+  /** Whether forgetting the member can change who votes. Without a list, every member may be a candidate. */
   dependsOn(member: MemberId): boolean {
-    const list = this.current()
-    if (list === undefined || list.members.length === 0) return true
-    return kinds.voters.read(list.record.body)!.members.includes(member)
+    const members = this.recorded() ?? []
+    return members.length === 0 || members.includes(member)
   }
 
   /** Whether one of the last few lists has the member. */
@@ -87,11 +78,6 @@ export class Voters {
     }
     return highest
   }
-}
-
-/** So many voters can be left out, and each quorum of the rest still overlaps each quorum of all. */
-function removableWithoutVote(voters: number): number {
-  return Math.min(voters - 1, voters % 2 === 0 ? 2 : 1)
 }
 
 function generationOf({ body }: Written): number {

@@ -1,6 +1,7 @@
 /** What people change about nodes on the command line. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
+import { memberNamed } from '../api/cluster.ts'
 import { type Running, startApi, webJob } from '../api/fixture.ts'
 import { type Ended, runStarling } from './process.ts'
 
@@ -61,6 +62,23 @@ nodes('forget says what it does, and asks', async () => {
   api.cluster.powerOff('n3')
   assert.is((await say('nodes forget n2 n3 --yes')).out, 'n2 forgotten\nn3 forgotten\n')
   assert.match((await say('nodes forget')).err, /starling nodes forget NODE/)
+})
+
+nodes('a recovery names a node that was shut down, and forget finds it by its name', async () => {
+  const { cluster } = api
+  cluster.start('n4')
+  cluster.until(() => cluster.view().quorum().elected, 'the voters are elected')
+  cluster.agents.tell(memberNamed('n4'), { type: 'leave-requested', keepTasks: false })
+  cluster.until(() => cluster.view().counts().members.left === 1, 'n4 has left')
+  cluster.until(() => cluster.view().quorum().voters === 3, 'n4 has no vote')
+  for (const name of ['n2', 'n3']) cluster.powerOff(name)
+  cluster.start('n5')
+  cluster.changeNode('n5', { name: 'n4' })
+  const waits = /replacing the forgotten voters needs the vote of the former n4 /
+  assert.match((await say('nodes forget n2 n3 --yes')).err, waits)
+  assert.match((await say('status')).out, waits)
+  assert.is((await say('nodes forget n4 --yes')).code, 0)
+  cluster.until(() => cluster.view().quorum().reached === 2, 'the new node votes')
 })
 
 nodes('watchers', async () => {

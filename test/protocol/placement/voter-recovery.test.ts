@@ -9,8 +9,8 @@ const second = 1000
 const { leaseMs } = defaultConfig
 const singleton = { id: 'one', singleton: true }
 
-function start(members) {
-  const registers = new Registers({ startMs: Date.UTC(2026, 0) })
+function start(members, init = {}) {
+  const registers = new Registers({ startMs: Date.UTC(2026, 0), isQuiet: true, ...init })
   for (const member of members) registers.agents.start(member)
   registers.agents.advance(20 * second)
   return registers
@@ -70,7 +70,8 @@ recovery('the last voter has admitted a node that the others saw shut down', () 
   agents.advance(20 * second)
   for (const at of 'ab') forget(agents, at, 'c')
   watch(agents, 16 * leaseMs)
-  assert.equal([agents.tasks(), quorumAt(agents, 'a').waitsFor], [['one.0@b'], ['b']])
+  assert.equal(quorumAt(agents, 'a').waitsFor, ['b'])
+  assert.equal(quorumAt(agents, 'b').waitsFor, ['a', 'd'])
   agents.network.healAll()
   watch(agents, 6 * leaseMs)
   assert.is(agents.tasks().length, 1)
@@ -107,24 +108,80 @@ recovery('a recovery waits for a node without a vote, until it is forgotten too'
   agents.advance(16 * leaseMs)
   assert.equal(agents.tasks(), [])
   assert.equal(quorumAt(agents, 'a').waitsFor, ['d'])
-  assert.match(agents.core('a').view().why('one').note, '(missing: d)')
+  assert.match(agents.core('a').view().why('one').note, 'needs the vote of d;')
   forget(agents, 'a', 'd')
   agents.advance(5 * second)
   assert.equal(agents.tasks(), ['one.0@a'])
   assert.ok(writes(registers, 'a'))
 })
 
-recovery('a node that was drained and shut down does not delay a recovery', () => {
-  const registers = start('abcd')
-  const { agents } = registers
-  agents.ask('a', { type: 'drain-node', member: 'd', draining: true, copies: null })
+recovery('a node that was drained and shut down may be the only voter of a later list', () => {
+  const { agents } = start('abcd')
+  const drain = (at, draining) =>
+    agents.ask(at, { type: 'drain-node', member: 'd', draining, copies: null })
+  drain('a', true)
   agents.advance(second)
   shutDown(agents, 'd')
+  agents.network.partition(['a'], [...'bcd'])
+  agents.start('d')
+  agents.advance(200 * second)
+  drain('d', false)
+  for (const at of 'ad') agents.submit(at, singleton)
+  for (const member of 'bc') shutDown(agents, member)
+  forget(agents, 'a', 'bc')
+  watch(agents, 8 * leaseMs)
+  assert.equal([agents.tasks(), quorumAt(agents, 'a').waitsFor], [['one.0@d'], ['d']])
+})
+
+for (const [voters, minority] of [
+  ['abcd', 'cd'],
+  ['abcdef', 'def'],
+])
+  recovery(
+    `half of ${voters} is no quorum after a forget, since it has accepted a later list`,
+    () => {
+      let isArmed = false
+      const registers = start(voters, {
+        onEffect(member, { type, message }) {
+          const accepts = type === 'send' && message.type === 'voters-response'
+          if (!isArmed || !accepts || message.phase !== 'accept' || !minority.includes(member))
+            return
+          isArmed = false
+          const majority = agents.members().filter((each) => !minority.includes(each))
+          network.after(network.latencyMs + 0.5, () => network.partition([...minority], majority))
+        },
+      })
+      const { agents } = registers
+      const { network } = agents
+      assert.ok(writes(registers, 'a'))
+      agents.submit('a', singleton)
+      agents.advance(5 * second)
+      isArmed = true
+      agents.start('x')
+      watch(agents, 12 * leaseMs)
+      assert.not.ok(isArmed)
+      agents.powerOff('a')
+      watch(agents, 6 * leaseMs)
+      forget(agents, minority[0], 'a')
+      watch(agents, 8 * leaseMs)
+      assert.not.ok(writes(registers, minority[0]))
+    },
+  )
+
+recovery('a node with a full disk is named while it holds up a recovery', () => {
+  const { agents } = start('abc')
+  runOn(agents, 'b')
   for (const member of 'bc') agents.powerOff(member)
   agents.advance(20 * second)
+  agents.start('d')
+  agents.advance(5 * second)
+  agents.fillDisk('d', true)
   forget(agents, 'a', 'bc')
-  agents.advance(second)
-  assert.ok(writes(registers, 'a'))
+  agents.advance(4 * leaseMs)
+  assert.equal(quorumAt(agents, 'a').waitsFor, ['d'])
+  agents.fillDisk('d', false)
+  agents.advance(4 * leaseMs)
+  assert.equal([agents.tasks().length, quorumAt(agents, 'a').waitsFor], [1, undefined])
 })
 
 for (const [members, lost] of [

@@ -5,8 +5,6 @@ import { sayQuorum } from '../../../client/quorum-words.ts'
 import { type Facts, type Finding, nameOf, type Patient } from './facts.ts'
 import { living, problem, warning } from './rule.ts'
 
-const startOrForget = 'again. If a node is permanently lost, run `starling nodes forget NODE`.'
-
 export function quorumAtRisk(facts: Facts): Finding[] {
   const { quorum, nodes } = facts
   if (quorum === undefined || quorum.reached === quorum.voters) return []
@@ -17,10 +15,10 @@ export function quorumAtRisk(facts: Facts): Finding[] {
   const todo =
     quorum.waitsFor === undefined
       ? adviceFor(absent, facts)
-      : `Start ${named(quorum.waitsFor)} ${startOrForget}`
+      : `Start or repair ${named(quorum.waitsFor)}. If a node is permanently lost or revoked, run \`starling nodes forget NODE\`.`
   if (quorum.reached < quorum.needed)
     return [problem('quorum-lost', `${say} Singletons and quorum writes do not work.`, todo)]
-  if (!quorum.elected) return [warning('quorum-at-risk', say, todo)]
+  if (!quorum.elected || quorum.waitsFor) return [warning('quorum-at-risk', say, todo)]
   if (quorum.failureTolerance > 0) return []
   const replace = 'again, or add a node. It replaces a dead voter automatically.'
   return [warning('quorum-at-risk', say, adviceFor(absent, facts, replace))]
@@ -30,7 +28,7 @@ export function quorumAtRisk(facts: Facts): Finding[] {
 export function adviceFor(
   absent: readonly Patient[],
   facts: Facts,
-  afterNames = startOrForget,
+  afterNames = 'again. If a node is permanently lost, run `starling nodes forget NODE`.',
 ): string {
   const revoked = absent.filter(({ isRevoked }) => isRevoked)
   const others = absent.filter(({ isRevoked }) => !isRevoked)

@@ -22,6 +22,8 @@ export const waitRules: readonly Rule[] = [
 
 /** A lost quorum explains the wait of every singleton. */
 function singletonWaits(facts: Facts): Finding[] {
+  // The absent voters are forgotten, and `quorumAtRisk` names the nodes that matter.
+  if (facts.quorum?.waitsFor !== undefined) return []
   const withoutQuorum = lostQuorum(facts)
   return withoutQuorum.length > 0 ? withoutQuorum : heldInstances(facts)
 }
