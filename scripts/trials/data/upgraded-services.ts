@@ -67,9 +67,15 @@ const hdfs: UpgradedService = {
   async client(bed) {
     const { directory } = bed.cluster
     const [jar] = globSync(`${bed.first.data}/**/jars/hadoop-client-api-*.jar`)
-    await outputOf(['cp', '-rL', dirname(jar!), directory])
+    // The client of the old version does not run on Java 24 or later, so it uses the package's Java.
+    await outputOf(['cp', '-rL', dirname(jar!), join(dirname(jar!), '../lib'), directory])
     bed.write('hdfs-site.xml', await bed.run('hdfs', 'config'))
-    const java = ['java', ...frugalJava.split(' '), '-cp', `${directory}/jars/*`]
+    const java = [
+      `${directory}/lib/jvm/bin/java`,
+      ...frugalJava.split(' '),
+      '-cp',
+      `${directory}/jars/*`,
+    ]
     return [...java, join(import.meta.dirname, 'Writer.java'), `${directory}/hdfs-site.xml`]
   },
   async checkUpgraded(bed) {
