@@ -250,12 +250,13 @@ export class Volumes {
 
   /**
    * Returns an idle volume of the same slot and generation that has other data than this one. That happens when both
-   * sides of a network partition have started the slot.
+   * sides of a network partition have started the slot. It counts even if no instance was healthy with it, or a restore
+   * of another volume on its node would bring the slot back to it.
    */
   rivalOf(id: string, body: VolumeBody): PlacedVolume | undefined {
     for (const other of this.of(body.job, body.slot)) {
-      const { name, isUsed, allocation, move, origin = other.id } = other.body
-      const isIdle = isUsed && allocation === null && move === undefined
+      const { name, allocation, move, origin = other.id } = other.body
+      const isIdle = mayHaveData(other.body) && allocation === null && move === undefined
       const isRival = name === body.name && origin !== (body.origin ?? id)
       if (isIdle && isRival && generationOf(other.body) === generationOf(body)) return other
     }

@@ -312,6 +312,31 @@ volumes('a slot waits for a volume on which a task has run, although it was neve
   assert.is(inUse(agents).id, old.id)
 })
 
+volumes('a restore of another volume brings no slot back to data that it has left behind', () => {
+  const agents = start()
+  const both = { volumes: [data, { name: 'cache', size: 100 }] }
+  agents.network.partition(['a'], [...'bcd'])
+  agents.advance(20 * second)
+  agents.submit('a', { ...neverHealthy, ...both })
+  agents.advance(second)
+  agents.submit('b', job)
+  agents.advance(200 * second)
+  agents.network.healAll()
+  agents.advance(90 * second)
+  const current = inUse(agents)
+  stopJob(agents)
+  const [stale, cache] = ['data', 'cache'].map((name) =>
+    volumesOf(agents).find((each) => each.member === 'a' && each.id.endsWith(name)),
+  )
+  assert.equal([stale.state, cache.state], ['left-behind', 'free'])
+  agents.tell('a', { type: 'volume-restored', volume: cache.id })
+  const { length } = agents.starts
+  agents.submit('b', { ...job, ...both })
+  agents.advance(30 * second)
+  assert.equal(agents.starts.slice(length), [])
+  assert.equal([stateOf(agents, stale), stateOf(agents, current)], ['left-behind', 'free'])
+})
+
 volumes('what is restored into a volume ranks as data', () => {
   const [agents, old] = begin({ ...neverHealthy, volumes: [{ ...data, onLost: 'copy' }] })
   stopJob(agents)
