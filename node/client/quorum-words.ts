@@ -7,9 +7,9 @@ export function sayQuorum(quorum: QuorumView): string {
   const { elected, voters, reached, needed, failureTolerance, waitsFor } = quorum
   const all = counted(voters, elected ? 'voter' : 'node')
   const up = `${reached} of ${all} ${verb(voters === 1 ? 1 : reached, 'is', 'are')} up`
-  if (!elected) return `${up}, and the voters are not elected yet`
   if (waitsFor !== undefined)
     return `${up}, and replacing the forgotten voters needs the vote of ${named(waitsFor)}`
+  if (!elected) return `${up}, and the voters are not elected yet`
   if (reached < needed) return `${up}, but a quorum needs ${needed}`
   return `${up}, which tolerates ${counted(failureTolerance, 'more failure')}`
 }

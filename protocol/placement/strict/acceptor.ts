@@ -122,7 +122,7 @@ export class Acceptor {
     const held = this.#ballot
     if ((list?.generation ?? null) !== base || generation < held.generation) return 'no'
     if (request.absent !== undefined && founders.abstains(request.absent)) return 'abstain'
-    if (request.recovery && !(list && recovery.agreesTo(request.recovery, list, now))) return 'no'
+    if (request.recovery && !recovery.agreesTo(request.recovery, list, now)) return 'no'
     const isSameGeneration = generation === held.generation
     if (isSameGeneration && compareRounds({ round, by }, held) < 0) return 'no'
     if (members !== undefined && hasLeaseBefore(base ?? 0, now)) return 'no'

@@ -1,5 +1,5 @@
 /**
- * Replaces a voter list whose quorum was lost and forgotten.
+ * Replaces a voter list whose quorum was lost and forgotten. Without a list, the founders take the place of its voters.
  *
  * The lost voters may have chosen further lists behind a network partition, and granted leases there. Any absent node
  * can be the only voter of such a list, also one that was drained or revoked. So no quorum is enough: every node that was not forgotten has to agree. A node
@@ -13,6 +13,7 @@ import { isPresent } from '../../base/member-state.ts'
 import type { PlacementContext } from '../state/context.ts'
 import { isGoneForGood } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
+import type { Founders } from './founders.ts'
 import type { RecoveryTerms } from './message.ts'
 import type { OldDisk } from './old-disk.ts'
 import type { Change } from './proposer.ts'
@@ -21,6 +22,7 @@ import type { VoterList } from './voters.ts'
 export interface RecoveryInit {
   readonly context: Pick<PlacementContext, 'read' | 'stateOf' | 'known'>
   readonly inventory: Pick<Inventory, 'node' | 'nodeIds'>
+  readonly founders: Pick<Founders, 'candidates' | 'withForgotten'>
   readonly oldDisk: Pick<OldDisk, 'doubt'>
   /** Whether each lease of this node has expired, or also rests on a quorum of these voters. */
   readonly canMoveLeasesTo: (voters: readonly MemberId[], now: Millis) => boolean
@@ -34,8 +36,9 @@ export class Recovery {
   }
 
   /** Whether a voter was forgotten, and the others may be unable to remove it. */
-  isNeeded({ members }: VoterList): boolean {
+  isNeeded(list: VoterList | undefined): boolean {
     const { context, oldDisk } = this.#init
+    const members = this.#votersOf(list)
     const absent = this.#absent(members)
     const hasQuorum = members.length - absent.length >= majorityOf(members.length)
     // A vote from an old disk counts only if all voters agree, and a forgotten one never will.
@@ -44,16 +47,16 @@ export class Recovery {
   }
 
   /** The nodes that have to return or be forgotten. */
-  absent(list: VoterList): MemberId[] {
+  absent(list: VoterList | undefined): MemberId[] {
     return this.#absent(this.#nodes(list))
   }
 
   /** Returns undefined while a node is absent. */
-  change(base: VoterList): Change | undefined {
+  change(base: VoterList | undefined): Change | undefined {
     const { context, inventory } = this.#init
     const nodes = this.#nodes(base)
     if (this.#absent(nodes).length > 0) return undefined
-    const survivors = base.members.filter((member) => !isGoneForGood(context, member))
+    const survivors = this.#votersOf(base).filter((member) => !isGoneForGood(context, member))
     const members = survivors.length > 0 ? survivors : nodes.slice(0, limits.voters)
     // Releases before 0.2.0 do not vote.
     const electorate = nodes.filter((member) => {
@@ -65,15 +68,22 @@ export class Recovery {
   }
 
   /** The quorums of the new list need not overlap those of the old one, so each host checks its own leases. */
-  agreesTo(terms: RecoveryTerms, list: VoterList, now: Millis): boolean {
+  agreesTo(terms: RecoveryTerms, list: VoterList | undefined, now: Millis): boolean {
     return (
       terms.nodes === fingerprint(this.#nodes(list).join()) &&
       this.#init.canMoveLeasesTo(terms.members, now)
     )
   }
 
-  #nodes({ members }: VoterList): MemberId[] {
+  #votersOf(list: VoterList | undefined): readonly MemberId[] {
+    if (list?.members.length) return list.members
+    const { founders } = this.#init
+    return founders.withForgotten(founders.candidates()).slice(0, limits.voters)
+  }
+
+  #nodes(list: VoterList | undefined): MemberId[] {
     const { context, inventory } = this.#init
+    const members = list?.members ?? []
     const all = new Set([...members, ...inventory.nodeIds(), ...context.known()])
     return [...all].filter((member) => !isGoneForGood(context, member)).sort(compareText)
   }

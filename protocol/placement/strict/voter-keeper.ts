@@ -85,7 +85,7 @@ export class VoterKeeper {
   awaitedByRecovery(): readonly MemberId[] | undefined {
     const { voters, recovery } = this.#init
     const list = voters.current()
-    if (list === undefined || !recovery.isNeeded(list)) return undefined
+    if (!recovery.isNeeded(list)) return undefined
     const absent = recovery.absent(list)
     return absent.length > 0 ? absent : this.#unanswered
   }
@@ -104,9 +104,8 @@ export class VoterKeeper {
   #isConcernedBy(members: readonly MemberId[]): boolean {
     const { context, voters, oldDisk, recovery, isNeeded } = this.#init
     const base = voters.current()
-    if (base !== undefined && recovery.isNeeded(base)) return true
     const list = base?.members ?? []
-    if (list.length === 0 && isNeeded()) return true
+    if (list.length === 0 ? isNeeded() : recovery.isNeeded(base)) return true
     if (list.length > 0 && !list.includes(context.self) && oldDisk.doubt !== 'rolled-back')
       return false
     return members.some((member) => list.includes(member) || context.stateOf(member) !== 'down')
@@ -251,7 +250,7 @@ export class VoterKeeper {
     return this.isResigning && electorate.length > 1 ? without(context.self) : undefined
   }
 
-  #recovery(base: VoterList, now: Millis): Change | undefined {
+  #recovery(base: VoterList | undefined, now: Millis): Change | undefined {
     const { context, recovery } = this.#init
     if (this.isResigning) return undefined
     // No event tells that the record of an absent node has come or gone.
@@ -262,14 +261,16 @@ export class VoterKeeper {
   }
 
   #firstList(base: VoterList | undefined, now: Millis): Change | undefined {
-    const { context, founders, isNeeded } = this.#init
+    const { context, founders, recovery, isNeeded } = this.#init
     if (!isNeeded() && !this.#isTimeToElect(now)) return undefined
     if (founders.awaitsCluster) return undefined
+    const recovered = recovery.isNeeded(base) ? this.#recovery(base, now) : undefined
+    if (recovered !== undefined) return recovered
     const told = [...this.#toldAbsent.values()]
       .flat()
       .filter((member) => !isGoneForGood(context, member))
-    const electorate = [...new Set([...founders.candidates(), ...told])]
-      .sort(compareText)
+    const electorate = founders
+      .withForgotten([...founders.candidates(), ...told])
       .slice(0, 2 * limits.voters)
     const present = this.#present(electorate)
     if (!present.includes(context.self)) return undefined
@@ -283,6 +284,7 @@ export class VoterKeeper {
       absent: electorate.filter(
         (member) =>
           !present.includes(member) &&
+          !isGoneForGood(context, member) &&
           (context.stateOf(member) === 'down' || told.includes(member)),
       ),
       waitsForAll: this.#attempts < attemptsForAll,

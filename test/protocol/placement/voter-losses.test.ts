@@ -66,8 +66,11 @@ function run(seed) {
   }
 
   for (const member of all) agents.start(member)
-  agents.advance(20 * second)
-  agents.submit('a', { id: 'one', singleton: true })
+  // In one run of three, a network partition comes before the first election.
+  const isYoung = seed % 3 === 0
+  agents.advance((isYoung ? 3 : 20) * second)
+  if (isYoung) history.push(`young partition ${steps.partition().join('')}`)
+  for (const at of isYoung ? all : 'a') agents.submit(at, { id: 'one', singleton: true })
   agents.advance(5 * second)
   // The order in which a second quorum is most likely, and then any.
   const names = ['shutDown', 'start', 'partition', 'shutDown', 'start', 'destroy', 'forget']

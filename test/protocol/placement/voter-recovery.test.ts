@@ -96,6 +96,24 @@ recovery('two forgotten voters of five leave no quorum beside the third', () => 
   assert.is(quorumAt(agents, 'a').failureTolerance, 1)
 })
 
+recovery('the forgotten nodes may have held the first election', () => {
+  const { agents } = new Registers({ startMs: Date.UTC(2026, 0), isQuiet: true })
+  for (const member of 'abcde') agents.start(member)
+  agents.advance(3 * second)
+  agents.network.partition([...'ab'], [...'cde'])
+  agents.advance(20 * second)
+  for (const at of 'ac') agents.submit(at, singleton)
+  watch(agents, 16 * leaseMs)
+  for (const member of 'de') shutDown(agents, member)
+  forget(agents, 'a', 'de')
+  watch(agents, 6 * leaseMs)
+  assert.equal([agents.tasks(), quorumAt(agents, 'a').waitsFor], [['one.0@c'], ['c']])
+  agents.powerOff('c')
+  forget(agents, 'a', 'c')
+  watch(agents, leaseMs)
+  assert.equal([agents.tasks().length, quorumAt(agents, 'a').voters], [1, 2])
+})
+
 recovery('a recovery waits for a node without a vote, until it is forgotten too', () => {
   const registers = start('abcd')
   const { agents } = registers

@@ -7,7 +7,7 @@ import { living, problem, warning } from './rule.ts'
 
 export function quorumAtRisk(facts: Facts): Finding[] {
   const { quorum, nodes } = facts
-  if (quorum === undefined || quorum.reached === quorum.voters) return []
+  if (quorum === undefined || (quorum.reached === quorum.voters && !quorum.waitsFor)) return []
   const counts = ({ votes, state, isForgotten }: Patient): boolean | undefined =>
     quorum.elected ? votes && !isPresent(state) : state === 'down' && !isForgotten
   const absent = nodes.filter(counts)
