@@ -78,10 +78,12 @@ export class Electorate {
     const why = awaited
       ? sayRecoveryWaits(this.#named(awaited))
       : `a quorum needs ${needed} of ${members.length} voters, and this node does not reach ${this.#named(absent)}`
-    return noQuorum(`${why}. If they are permanently lost, run \`starling nodes forget NODE\``)
+    return withForgetHint(why)
   }
 
   timeoutProblem(rolledBack: MemberId | undefined): Problem {
+    const awaited = this.#init.placement.strictSlots.keeper.awaitedByRecovery()
+    if (awaited?.length) return withForgetHint(sayRecoveryWaits(this.#named(awaited)))
     if (rolledBack !== undefined)
       return noQuorum(
         `${this.#named([rolledBack])} has started from an old disk, so its vote counts only if all voters answer. ` +
@@ -122,6 +124,10 @@ export class Electorate {
       )
     return names.join(', ') + (members.length > namedMax ? ' and others' : '')
   }
+}
+
+function withForgetHint(why: string): Problem {
+  return noQuorum(`${why}. If they are permanently lost, run \`starling nodes forget NODE\``)
 }
 
 function noQuorum(why: string): Problem {

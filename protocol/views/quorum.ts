@@ -23,7 +23,9 @@ export function viewQuorum({ membership, placement }: Sources): QuorumView {
   const waitsFor = placement.strictSlots.namesAwaitedByRecovery() ?? []
   return {
     // A cluster of one node needs no election.
-    elected: recorded.length > 0 || (members.length === 1 && !founders.awaitsCluster),
+    elected:
+      recorded.length > 0 ||
+      (members.length === 1 && !founders.awaitsCluster && waitsFor.length === 0),
     voters: members.length,
     reached,
     needed,

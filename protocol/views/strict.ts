@@ -58,8 +58,10 @@ export function explainStrict(
   const absent = voters.filter((member) => !isPresent(stateOf(member)))
   const here = voters.length - absent.length
   const rule = `a singleton never runs twice at once, so it needs a quorum of ${needed} of ${voters.length} nodes`
-  if (here >= needed) return { ...why, note: why.note ?? lostNote(why.job, inventory) }
   const awaited = strictSlots.namesAwaitedByRecovery()
+  const isElectionHeldUp = recorded.length === 0 && awaited !== undefined
+  if (here >= needed && !isElectionHeldUp)
+    return { ...why, note: why.note ?? lostNote(why.job, inventory) }
   if (awaited?.length === 0) return why
   const names = absent.map((member) => nameOfAbsent(member, inventory)).join(', ')
   const missing = awaited

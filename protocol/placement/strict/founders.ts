@@ -14,13 +14,13 @@ import { limits } from '../../base/limits.ts'
 import type { MemberState } from '../../base/member-state.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { PlacementContext } from '../state/context.ts'
-import { hasLeft, isGoneForGood } from '../state/forgotten.ts'
+import { isGoneForGood } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
 
 export interface FoundersInit {
   readonly config: Pick<Config, 'fullMeshMax'>
   readonly context: Pick<PlacementContext, 'self' | 'read' | 'stateOf' | 'known'>
-  readonly inventory: Pick<Inventory, 'node' | 'nodeIds'>
+  readonly inventory: Pick<Inventory, 'node'>
 }
 
 export class Founders {
@@ -83,15 +83,6 @@ export class Founders {
       .filter(counts)
       .sort(compareText)
       .slice(0, 2 * limits.voters)
-  }
-
-  /** Sorted. Forgotten nodes count towards the quorum, because they may have elected a list behind a network partition. */
-  withForgotten(candidates: readonly MemberId[]): MemberId[] {
-    const { context, inventory } = this.#init
-    const forgotten = inventory
-      .nodeIds()
-      .filter((member) => isGoneForGood(context, member) && !hasLeft(context, member))
-    return [...new Set([...candidates, ...forgotten])].sort(compareText)
   }
 
   /** The candidates that this member has met, and that are down. */

@@ -1,9 +1,10 @@
 /**
- * Replaces a voter list whose quorum was lost and forgotten. Without a list, the founders take the place of its voters.
+ * Replaces a voter list whose quorum was lost and forgotten.
  *
  * The lost voters may have chosen further lists behind a network partition, and granted leases there. Any absent node
  * can be the only voter of such a list, also one that was drained or revoked. So no quorum is enough: every node that was not forgotten has to agree. A node
- * with a later list refuses, and sends that list.
+ * with a later list refuses, and sends that list. The same holds for the first list, which a forgotten node may have
+ * elected already.
  */
 import { fingerprint } from '../../base/hash.ts'
 import { compareText, type MemberId, type Millis } from '../../base/id.ts'
@@ -11,19 +12,15 @@ import { limits } from '../../base/limits.ts'
 import { majorityOf } from '../../base/majority.ts'
 import { isPresent } from '../../base/member-state.ts'
 import type { PlacementContext } from '../state/context.ts'
-import { isGoneForGood } from '../state/forgotten.ts'
+import { hasLeft, isGoneForGood } from '../state/forgotten.ts'
 import type { Inventory } from '../state/inventory.ts'
-import type { Founders } from './founders.ts'
 import type { RecoveryTerms } from './message.ts'
-import type { OldDisk } from './old-disk.ts'
 import type { Change } from './proposer.ts'
 import type { VoterList } from './voters.ts'
 
 export interface RecoveryInit {
   readonly context: Pick<PlacementContext, 'read' | 'stateOf' | 'known'>
   readonly inventory: Pick<Inventory, 'node' | 'nodeIds'>
-  readonly founders: Pick<Founders, 'candidates' | 'withForgotten'>
-  readonly oldDisk: Pick<OldDisk, 'doubt'>
   /** Whether each lease of this node has expired, or also rests on a quorum of these voters. */
   readonly canMoveLeasesTo: (voters: readonly MemberId[], now: Millis) => boolean
 }
@@ -35,14 +32,18 @@ export class Recovery {
     this.#init = init
   }
 
-  /** Whether a voter was forgotten, and the others may be unable to remove it. */
-  isNeeded(list: VoterList | undefined): boolean {
-    const { context, oldDisk } = this.#init
-    const members = this.#votersOf(list)
+  /** Whether a node was forgotten, and the others may be no quorum without it. */
+  isNeeded(list: VoterList | undefined, hasOldDisk: boolean): boolean {
+    const { context, inventory } = this.#init
+    const members = list?.members ?? []
+    if (members.length === 0)
+      return inventory
+        .nodeIds()
+        .some((member) => isGoneForGood(context, member) && !hasLeft(context, member))
     const absent = this.#absent(members)
     const hasQuorum = members.length - absent.length >= majorityOf(members.length)
     // A vote from an old disk counts only if all voters agree, and a forgotten one never will.
-    if (hasQuorum && oldDisk.doubt !== 'rolled-back') return false
+    if (hasQuorum && !hasOldDisk) return false
     return absent.some((member) => isGoneForGood(context, member))
   }
 
@@ -56,7 +57,7 @@ export class Recovery {
     const { context, inventory } = this.#init
     const nodes = this.#nodes(base)
     if (this.#absent(nodes).length > 0) return undefined
-    const survivors = this.#votersOf(base).filter((member) => !isGoneForGood(context, member))
+    const survivors = (base?.members ?? []).filter((member) => !isGoneForGood(context, member))
     const members = survivors.length > 0 ? survivors : nodes.slice(0, limits.voters)
     // Releases before 0.2.0 do not vote.
     const electorate = nodes.filter((member) => {
@@ -73,12 +74,6 @@ export class Recovery {
       terms.nodes === fingerprint(this.#nodes(list).join()) &&
       this.#init.canMoveLeasesTo(terms.members, now)
     )
-  }
-
-  #votersOf(list: VoterList | undefined): readonly MemberId[] {
-    if (list?.members.length) return list.members
-    const { founders } = this.#init
-    return founders.withForgotten(founders.candidates()).slice(0, limits.voters)
   }
 
   #nodes(list: VoterList | undefined): MemberId[] {

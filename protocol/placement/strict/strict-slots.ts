@@ -53,7 +53,7 @@ export class StrictSlots {
     const oldDisk = new OldDisk(init)
     const canMoveLeasesTo = (members: readonly MemberId[], now: Millis): boolean =>
       this.#canMoveLeasesTo(members, now)
-    const recovery = new Recovery({ ...init, founders, oldDisk, canMoveLeasesTo })
+    const recovery = new Recovery({ ...init, canMoveLeasesTo })
     const acceptor = new Acceptor({ voters, oldDisk, founders, recovery, hasLeaseBefore })
     this.#init = init
     this.voters = voters

@@ -64,6 +64,8 @@ export class VoterKeeper {
   #attempts = 0
   /** Who has not answered the last attempt at a recovery, perhaps because of a full disk. */
   #unanswered: readonly MemberId[] = []
+  /** A vote on the current list has come from an old disk. */
+  #hasMetOldDisk = false
   /** The highest ballot of which an acceptor has told. */
   #highest = { generation: 0, round: 0 }
   /** When it is this member's turn to make the change that is due. */
@@ -83,11 +85,17 @@ export class VoterKeeper {
 
   /** The nodes that hold up a recovery: they are absent, or do not answer. Undefined if none is needed. */
   awaitedByRecovery(): readonly MemberId[] | undefined {
-    const { voters, recovery } = this.#init
+    const { context, voters, recovery } = this.#init
     const list = voters.current()
-    if (!recovery.isNeeded(list)) return undefined
+    if (!this.#needsRecovery(list)) return undefined
     const absent = recovery.absent(list)
-    return absent.length > 0 ? absent : this.#unanswered
+    if (absent.length > 0) return absent
+    return context.canPersist() ? this.#unanswered : [context.self]
+  }
+
+  #needsRecovery(list: VoterList | undefined): boolean {
+    const { oldDisk, recovery } = this.#init
+    return recovery.isNeeded(list, this.#hasMetOldDisk || oldDisk.doubt === 'rolled-back')
   }
 
   /** True while a shutdown has to wait. */
@@ -102,10 +110,10 @@ export class VoterKeeper {
 
   /** Except in a recovery, only voters have anything to do, and the death of another member changes nothing. */
   #isConcernedBy(members: readonly MemberId[]): boolean {
-    const { context, voters, oldDisk, recovery, isNeeded } = this.#init
+    const { context, voters, oldDisk, isNeeded } = this.#init
     const base = voters.current()
     const list = base?.members ?? []
-    if (list.length === 0 ? isNeeded() : recovery.isNeeded(base)) return true
+    if (list.length === 0 ? isNeeded() : this.#needsRecovery(base)) return true
     if (list.length > 0 && !list.includes(context.self) && oldDisk.doubt !== 'rolled-back')
       return false
     return members.some((member) => list.includes(member) || context.stateOf(member) !== 'down')
@@ -116,6 +124,7 @@ export class VoterKeeper {
     this.#proposal = undefined
     this.#attempts = 0
     this.#unanswered = []
+    this.#hasMetOldDisk = false
     this.#turnAt = undefined
     this.#lookAt = now
   }
@@ -163,6 +172,7 @@ export class VoterKeeper {
       this.#seats.postpone(from, now + (response.isLeaving ? config.handoverMs : config.leaseMs))
       return this.onListChanged(now)
     }
+    if (proposal !== undefined && response.provisional === 'rolled-back') this.#hasMetOldDisk = true
     if (proposal !== undefined && this.#noteAbsent(from, response)) return this.onListChanged(now)
     const progress = proposal?.onResponse(from, response)
     if (progress === 'ask') this.#ask(proposal!, now, out)
@@ -218,13 +228,13 @@ export class VoterKeeper {
 
   /** Returns the change that this member should try. If one will be due later, it sets the time to look again. */
   #wanted(now: Millis): Change | undefined {
-    const { context, voters, acceptor, oldDisk, recovery } = this.#init
+    const { context, voters, acceptor, oldDisk } = this.#init
     const base = voters.current()
     if (acceptor.isLeaving && !this.isResigning) return undefined
     if (base === undefined || base.members.length === 0) return this.#firstList(base, now)
     const electorate = base.members
     const present = this.#present(electorate)
-    const recovered = recovery.isNeeded(base) ? this.#recovery(base, now) : undefined
+    const recovered = this.#needsRecovery(base) ? this.#recovery(base, now) : undefined
     if (present.length < majorityOf(electorate.length)) {
       this.#seats.onNoQuorum()
       return recovered
@@ -261,16 +271,15 @@ export class VoterKeeper {
   }
 
   #firstList(base: VoterList | undefined, now: Millis): Change | undefined {
-    const { context, founders, recovery, isNeeded } = this.#init
+    const { context, founders, isNeeded } = this.#init
     if (!isNeeded() && !this.#isTimeToElect(now)) return undefined
     if (founders.awaitsCluster) return undefined
-    const recovered = recovery.isNeeded(base) ? this.#recovery(base, now) : undefined
-    if (recovered !== undefined) return recovered
+    if (this.#needsRecovery(base)) return this.#recovery(base, now)
     const told = [...this.#toldAbsent.values()]
       .flat()
       .filter((member) => !isGoneForGood(context, member))
-    const electorate = founders
-      .withForgotten([...founders.candidates(), ...told])
+    const electorate = [...new Set([...founders.candidates(), ...told])]
+      .sort(compareText)
       .slice(0, 2 * limits.voters)
     const present = this.#present(electorate)
     if (!present.includes(context.self)) return undefined
@@ -284,7 +293,6 @@ export class VoterKeeper {
       absent: electorate.filter(
         (member) =>
           !present.includes(member) &&
-          !isGoneForGood(context, member) &&
           (context.stateOf(member) === 'down' || told.includes(member)),
       ),
       waitsForAll: this.#attempts < attemptsForAll,

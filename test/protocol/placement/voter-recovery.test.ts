@@ -114,6 +114,25 @@ recovery('the forgotten nodes may have held the first election', () => {
   assert.equal([agents.tasks().length, quorumAt(agents, 'a').voters], [1, 2])
 })
 
+recovery('new nodes do not outvote a node that may be the only voter of a first list', () => {
+  const { agents } = new Registers({ startMs: Date.UTC(2026, 0), isQuiet: true })
+  for (const member of 'abcf') agents.start(member)
+  agents.advance(3 * second)
+  shutDown(agents, 'f')
+  agents.network.partition([...'axy'], [...'bcf'])
+  agents.start('f')
+  agents.advance(20 * second)
+  for (const at of 'af') agents.submit(at, singleton)
+  watch(agents, 16 * leaseMs)
+  for (const member of 'bc') shutDown(agents, member)
+  forget(agents, 'a', 'bc')
+  for (const member of 'xy') agents.start(member)
+  watch(agents, 8 * leaseMs)
+  const { elected, waitsFor } = quorumAt(agents, 'a')
+  assert.equal([agents.tasks(), elected, waitsFor], [['one.0@f'], false, ['f']])
+  assert.match(agents.core('a').view().why('one').note, 'needs the vote of f;')
+})
+
 recovery('a recovery waits for a node without a vote, until it is forgotten too', () => {
   const registers = start('abcd')
   const { agents } = registers
@@ -196,7 +215,7 @@ recovery('a node with a full disk is named while it holds up a recovery', () => 
   agents.fillDisk('d', true)
   forget(agents, 'a', 'bc')
   agents.advance(4 * leaseMs)
-  assert.equal(quorumAt(agents, 'a').waitsFor, ['d'])
+  for (const at of 'ad') assert.equal(quorumAt(agents, at).waitsFor, ['d'])
   agents.fillDisk('d', false)
   agents.advance(4 * leaseMs)
   assert.equal([agents.tasks().length, quorumAt(agents, 'a').waitsFor], [1, undefined])
@@ -252,8 +271,9 @@ recovery('a recovery waits for the end of a lease that the new voters have not g
 })
 
 recovery('a survivor with an old disk gets its vote back when two of five are forgotten', () => {
-  const registers = start('abcde')
+  const registers = start('abcdef')
   const { agents } = registers
+  shutDown(agents, 'f')
   const restore = agents.copyDisk('a')
   agents.advance(second)
   agents.ask('a', { type: 'label-node', member: 'a', labels: { copied: 'yes' }, copies: null })
@@ -264,6 +284,9 @@ recovery('a survivor with an old disk gets its vote back when two of five are fo
   agents.advance(20 * second)
   assert.not.ok(writes(registers, 'b'))
   forget(agents, 'b', 'de')
+  agents.advance(20 * second)
+  for (const at of 'abc') assert.equal(quorumAt(agents, at).waitsFor, ['f'])
+  forget(agents, 'b', 'f')
   agents.advance(20 * second)
   assert.ok(writes(registers, 'b'))
 })
