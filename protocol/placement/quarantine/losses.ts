@@ -84,6 +84,12 @@ const marginMs = 500
 /** No replacement begins sooner than this after the instance that it replaces. */
 export const sameWaveMs = 1000
 
+/** A node that is absent has failed once, although each of its instances is noticed only when its record arrives. */
+function isSameFailure(a: Loss, b: Loss): boolean {
+  const areUnconfirmed = a.evidence !== 'confirmed' && b.evidence !== 'confirmed'
+  return areUnconfirmed || Math.abs(a.noticedAt - b.noticedAt) < marginMs
+}
+
 /**
  * Groups losses whose instances ran at the same time. One wave looks like a rack outage or a network partition. A
  * second wave began after the first was lost, so the failure has followed the version.
@@ -92,12 +98,12 @@ export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis
   const waves: Loss[][] = []
   let endsAt = Number.NEGATIVE_INFINITY
   const slots = new Set<string>()
-  const failures = new Map<MemberId, { noticedAt: Millis; wave: number }>()
+  const failures = new Map<MemberId, { loss: Loss; wave: number }>()
   const waveOf = new Map<AllocationId, number>()
   for (const loss of losses.toSorted((a, b) => a.began - b.began)) {
     // A node that had several instances has failed once.
     const before = failures.get(loss.member)
-    if (before !== undefined && Math.abs(loss.noticedAt - before.noticedAt) < marginMs) {
+    if (before !== undefined && isSameFailure(before.loss, loss)) {
       waveOf.set(loss.allocation, before.wave)
       continue
     }
@@ -115,7 +121,7 @@ export function wavesOf(losses: readonly Loss[], toNow: (time: Millis) => Millis
     if (loss.evidence === 'confirmed') endsAt = Math.min(endsAt, loss.noticedAt)
     slots.add(loss.slot)
     waveOf.set(loss.allocation, waves.length)
-    failures.set(loss.member, { noticedAt: loss.noticedAt, wave: waves.length })
+    failures.set(loss.member, { loss, wave: waves.length })
     waves.at(-1)!.push(loss)
   }
   return waves

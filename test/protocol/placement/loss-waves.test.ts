@@ -19,4 +19,12 @@ test('a node that fails twice with the same instances makes two waves, in any or
     assert.is(wavesOf([...first, ...later], (time) => time).length, 2)
 })
 
+test('a node that is down has failed once, whenever the records of its instances arrive', () => {
+  const losses = [lossOf('a', 1000, 46_000, 'down'), lossOf('b', 7000, 49_000, 'down')]
+  assert.equal(
+    wavesOf(losses, (time) => time),
+    [[losses[0]]],
+  )
+})
+
 test.run()
