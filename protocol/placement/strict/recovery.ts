@@ -2,9 +2,9 @@
  * Replaces a voter list whose quorum was lost and forgotten.
  *
  * The lost voters may have chosen further lists behind a network partition, and granted leases there. Any absent node
- * can be the only voter of such a list, also one that was drained or revoked. So no quorum is enough: every node that was not forgotten has to agree. A node
- * with a later list refuses, and sends that list. The same holds for the first list, which a forgotten node may have
- * elected already.
+ * can be the only voter of such a list, also one that was drained or revoked. So no quorum is enough: every node that
+ * was not forgotten has to agree. A node with a later list refuses, and sends that list. The same holds for the first
+ * list, which a forgotten node may have elected already.
  */
 import { fingerprint } from '../../base/hash.ts'
 import { compareText, type MemberId, type Millis } from '../../base/id.ts'

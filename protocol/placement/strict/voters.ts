@@ -1,7 +1,7 @@
 /**
  * The voters: the members whose quorum grants the lease of a strict slot. They are all members of the cluster, or 21 of
- * them. One record has the list. Only a quorum of the list changes it (proposer.ts). If the quorum is lost and forgotten,
- * all other nodes together do (recovery.ts).
+ * them. One record has the list. Only a quorum of the list changes it (proposer.ts). If the quorum is lost and
+ * forgotten, all other nodes together do (recovery.ts).
  */
 
 import type { MemberId } from '../../base/id.ts'

@@ -15,7 +15,8 @@ export function quorumAtRisk(facts: Facts): Finding[] {
   const todo =
     quorum.waitsFor === undefined
       ? adviceFor(absent, facts)
-      : `Start or repair ${named(quorum.waitsFor)}. If a node is permanently lost or revoked, run \`starling nodes forget NODE\`.`
+      : `Start or repair ${named(quorum.waitsFor)}. ` +
+        'If a node is permanently lost or revoked, run `starling nodes forget NODE`.'
   if (quorum.reached < quorum.needed || (quorum.waitsFor && !quorum.elected))
     return [problem('quorum-lost', `${say} Singletons and quorum writes do not work.`, todo)]
   if (!quorum.elected || quorum.waitsFor) return [warning('quorum-at-risk', say, todo)]
