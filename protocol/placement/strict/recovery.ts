@@ -41,7 +41,8 @@ export class Recovery {
         .nodeIds()
         .some((member) => isGoneForGood(context, member) && !hasLeft(context, member))
     const absent = this.#absent(members)
-    const hasQuorum = members.length - absent.length >= majorityOf(members.length)
+    const voting = members.filter((member) => !absent.includes(member) && this.#canVote(member))
+    const hasQuorum = voting.length >= majorityOf(members.length)
     // A vote from an old disk counts only if all voters agree, and a forgotten one never will.
     if (hasQuorum && !hasOldDisk) return false
     return absent.some((member) => isGoneForGood(context, member))
@@ -54,16 +55,12 @@ export class Recovery {
 
   /** Returns undefined while a node is absent. */
   change(base: VoterList | undefined): Change | undefined {
-    const { context, inventory } = this.#init
+    const { context } = this.#init
     const nodes = this.#nodes(base)
     if (this.#absent(nodes).length > 0) return undefined
     const survivors = (base?.members ?? []).filter((member) => !isGoneForGood(context, member))
     const members = survivors.length > 0 ? survivors : nodes.slice(0, limits.voters)
-    // Releases before 0.2.0 do not vote.
-    const electorate = nodes.filter((member) => {
-      const node = inventory.node(member)
-      return node === undefined || node.coordinates
-    })
+    const electorate = nodes.filter((member) => this.#canVote(member))
     const recovery = { members, nodes: fingerprint(nodes.join()) }
     return { base, electorate, present: electorate, members, recovery }
   }
@@ -81,6 +78,12 @@ export class Recovery {
     const members = list?.members ?? []
     const all = new Set([...members, ...inventory.nodeIds(), ...context.known()])
     return [...all].filter((member) => !isGoneForGood(context, member)).sort(compareText)
+  }
+
+  /** Releases before 0.2.0 do not vote. */
+  #canVote(member: MemberId): boolean {
+    const node = this.#init.inventory.node(member)
+    return node === undefined || node.coordinates === true
   }
 
   #absent(members: readonly MemberId[]): MemberId[] {
