@@ -39,7 +39,7 @@ async function begin(site: Site): Promise<void> {
   await site.expect('ledger runs on m5', 'starling ps', runsOn('ledger', '5'))
   site.type('starling uncordon m1 m2 m3 m4 && starling scale web 3 --wait')
   await site.expect('the volume has a copy', 'starling volumes', / ago\n/)
-  assert.match(site.follow('sizing.md', 'How many nodes do I need?'), /^web \d +m[23] → m[145]$/m)
+  assert.match(site.follow('sizing.md', 'How many nodes do I need?'), /^web \d +m[23] → m[145]\b/m)
   assert.match(
     site.follow('monitoring.md', 'Check cluster health from the command line'),
     /nodes: 5 alive/,
