@@ -36,8 +36,9 @@ const ask = (
 ) => `address=$(nslookup ${name} | awk '/^Address/ { last = $2 } END { print last }')
 printf 'GET / HTTP/1.0\\r\\n\\r\\n' | nc "$address" 80 | tail -n 1`
 
-const askApi = `printf "GET /v1/jobs HTTP/1.0\\r\\nAuthorization: Bearer $STARLING_TOKEN\\r\\n\\r\\n" |
-nc "\${STARLING_API#http://}" 80 | head -n 1`
+/** After a pipe, `nc` would close its side at once. The API takes that for a client that has left. */
+const askApi = `nc "\${STARLING_API#http://}" 80 -e sh -c '
+printf "GET /v1/jobs HTTP/1.0\\r\\nAuthorization: Bearer $STARLING_TOKEN\\r\\n\\r\\n"; head -n 1 >&3' 3>&1`
 
 function said(id: string, network: string, name: string): Promise<string> {
   return outputOf(id, network, ask(name))
