@@ -137,7 +137,7 @@ export class Proposal {
   }
 }
 
-function isAgreement({ vote, provisional }: VotersResponse): boolean {
+export function isAgreement({ vote, provisional }: VotersResponse): boolean {
   return vote === 'yes' || provisional !== undefined
 }
 

@@ -32,8 +32,11 @@ export class Recovery {
     this.#init = init
   }
 
-  /** Whether a node was forgotten, and the others may be no quorum without it. */
-  isNeeded(list: VoterList | undefined, hasOldDisk: boolean): boolean {
+  /**
+   * Whether a node was forgotten, and the others may be no quorum without it. The votes of the `unfit` do not count.
+   * A recovery can lose quorum writes, so it must not replace a quorum that can still vote.
+   */
+  isNeeded(list: VoterList | undefined, unfit: readonly MemberId[]): boolean {
     const { context, inventory } = this.#init
     const members = list?.members ?? []
     if (members.length === 0)
@@ -41,10 +44,10 @@ export class Recovery {
         .nodeIds()
         .some((member) => isGoneForGood(context, member) && !hasLeft(context, member))
     const absent = this.#absent(members)
-    const voting = members.filter((member) => !absent.includes(member) && this.#canVote(member))
-    const hasQuorum = voting.length >= majorityOf(members.length)
-    // A vote from an old disk counts only if all voters agree, and a forgotten one never will.
-    if (hasQuorum && !hasOldDisk) return false
+    const voting = members.filter(
+      (member) => !absent.includes(member) && !unfit.includes(member) && this.#canVote(member),
+    )
+    if (voting.length >= majorityOf(members.length)) return false
     return absent.some((member) => isGoneForGood(context, member))
   }
 

@@ -13,7 +13,7 @@ import { compareText, type MemberId, type Millis } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
 import { majorityOf } from '../../base/majority.ts'
 import { isPresent } from '../../base/member-state.ts'
-import { SparseMap } from '../../base/sparse.ts'
+import { SparseMap, SparseSet } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
 import type { PlacementContext } from '../state/context.ts'
 import { hasLeft, isGoneForGood } from '../state/forgotten.ts'
@@ -21,7 +21,7 @@ import type { Acceptor } from './acceptor.ts'
 import type { Founders } from './founders.ts'
 import type { VotersResponse } from './message.ts'
 import type { OldDisk } from './old-disk.ts'
-import { type Change, Proposal } from './proposer.ts'
+import { type Change, isAgreement, Proposal } from './proposer.ts'
 import type { Recovery } from './recovery.ts'
 import { type Due, fewVoters, Seats } from './seats.ts'
 import { type VoterList, type Voters, votersKey } from './voters.ts'
@@ -62,10 +62,12 @@ export class VoterKeeper {
   #electsAt: Millis | undefined
   #proposal: Proposal | undefined
   #attempts = 0
-  /** Who has not answered the last attempt at a recovery, perhaps because of a full disk. */
-  #unanswered: readonly MemberId[] = []
-  /** A vote on the current list has come from an old disk. */
-  #hasMetOldDisk = false
+  /** Who has missed an attempt, perhaps because of a full disk, and has not agreed to one since. */
+  readonly #unanswered = new SparseSet<MemberId>()
+  /** Whose votes on the current list have come from an old disk. */
+  readonly #oldDisks = new SparseSet<MemberId>()
+  /** A quorum had accepted no list of this generation when the renewal was due. So any such list is new enough. */
+  #renewsIn: number | undefined
   /** The highest ballot of which an acceptor has told. */
   #highest = { generation: 0, round: 0 }
   /** When it is this member's turn to make the change that is due. */
@@ -87,15 +89,19 @@ export class VoterKeeper {
   awaitedByRecovery(): readonly MemberId[] | undefined {
     const { context, voters, recovery } = this.#init
     const list = voters.current()
-    if (!this.#needsRecovery(list)) return undefined
+    const silent = context.canPersist()
+      ? this.#present([...this.#unanswered].filter((member) => member !== context.self))
+      : [context.self]
+    if (!this.#needsRecovery(list)) return this.#needsRecovery(list, silent) ? silent : undefined
     const absent = recovery.absent(list)
-    if (absent.length > 0) return absent
-    return context.canPersist() ? this.#unanswered : [context.self]
+    return absent.length > 0 ? absent : silent
   }
 
-  #needsRecovery(list: VoterList | undefined): boolean {
-    const { oldDisk, recovery } = this.#init
-    return recovery.isNeeded(list, this.#hasMetOldDisk || oldDisk.doubt === 'rolled-back')
+  /** A vote from an old disk counts only if all voters agree, and a forgotten one never will. */
+  #needsRecovery(list: VoterList | undefined, without: readonly MemberId[] = []): boolean {
+    const { context, oldDisk, recovery } = this.#init
+    const own = oldDisk.doubt === 'rolled-back' ? [context.self] : []
+    return recovery.isNeeded(list, [...own, ...this.#oldDisks, ...without])
   }
 
   /** True while a shutdown has to wait. */
@@ -123,8 +129,8 @@ export class VoterKeeper {
   onListChanged(now: Millis): void {
     this.#proposal = undefined
     this.#attempts = 0
-    this.#unanswered = []
-    this.#hasMetOldDisk = false
+    this.#unanswered.clear()
+    this.#oldDisks.clear()
     this.#turnAt = undefined
     this.#lookAt = now
   }
@@ -140,7 +146,7 @@ export class VoterKeeper {
   onDeadline(now: Millis, out: EffectSink): void {
     if (this.#lookAt === undefined || now < this.#lookAt) return
     const last = this.#proposal
-    if (last?.change.recovery) this.#unanswered = last.unanswered
+    for (const member of last?.unanswered ?? []) this.#unanswered.add(member)
     const newcomer = last?.change.newcomer
     // It may be the one that did not answer, so others come first.
     if (newcomer !== undefined && this.#attempts > 2)
@@ -172,14 +178,19 @@ export class VoterKeeper {
       this.#seats.postpone(from, now + (response.isLeaving ? config.handoverMs : config.leaseMs))
       return this.onListChanged(now)
     }
-    if (proposal !== undefined && response.provisional === 'rolled-back') this.#hasMetOldDisk = true
+    if (isAgreement(response)) this.#unanswered.delete(from)
+    if (response.generation === proposal?.generation && response.provisional === 'rolled-back')
+      this.#oldDisks.add(from)
     if (proposal !== undefined && this.#noteAbsent(from, response)) return this.onListChanged(now)
     const progress = proposal?.onResponse(from, response)
-    if (progress === 'ask') this.#ask(proposal!, now, out)
-    else if (progress === 'all-leave') this.#resignsUntil = undefined
+    if (progress === 'ask') {
+      const { generation, change, hasAdopted } = proposal!
+      if (change.renews && !hasAdopted) this.#renewsIn = generation
+      this.#ask(proposal!, now, out)
+    } else if (progress === 'all-leave') this.#resignsUntil = undefined
     else if (progress === 'chosen') {
-      const { generation, members, change, hasAdopted } = proposal!
-      if (change.renews && !hasAdopted && acceptor.hasAccepted(generation)) oldDisk.onRenewed()
+      const { generation, members } = proposal!
+      if (this.#renewsIn === generation && acceptor.hasAccepted(generation)) oldDisk.onRenewed()
       this.#init.context.write(votersKey, { generation, members: [...members] })
       this.onListChanged(now)
     }

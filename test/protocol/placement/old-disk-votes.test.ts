@@ -123,4 +123,27 @@ for (const [members, restored] of [
       assert.not.ok(agents.journalKeys(member).includes('voter-rolled-back'))
   })
 
+for (const [latencyMs, diskMs] of [
+  [70, 2],
+  [100, 2],
+  [200, 2],
+  [10, 60],
+  [10, 150],
+])
+  votes(`it gets its vote back with ${latencyMs} ms of latency and ${diskMs} ms per write`, () => {
+    const registers = new Registers({ startMs: Date.UTC(2026, 0), isQuiet: true, diskMs })
+    const { agents } = registers
+    Object.assign(agents.network, { latencyMs })
+    for (const member of 'abc') agents.start(member)
+    agents.advance(40 * second)
+    write(registers, 'old')
+    snapshot(agents, 'b')()
+    agents.advance(leaseMs)
+    assert.ok(agents.journalKeys('b').includes('voter-rolled-back'))
+    agents.advance(4 * leaseMs)
+    assert.not.ok(agents.journalKeys('b').includes('voter-rolled-back'))
+    agents.powerOff('c')
+    write(registers, 'new')
+  })
+
 votes.run()

@@ -1,4 +1,4 @@
-/** Voters are shut down, destroyed and forgotten at random, on both sides of network partitions. */
+/** Voters are shut down, destroyed, forgotten and rolled back at random, on both sides of network partitions. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
@@ -21,6 +21,8 @@ function run(seed) {
   const random = new Random(seed)
   const all = [...'abcdefg'].slice(0, 3 + random.below(5))
   const agents = new Agents({ seed, random, startMs: Date.UTC(2026, 0), isQuiet: true })
+  // On a slow network the first attempt of each vote times out.
+  if (seed % 4 < 2) Object.assign(agents.network, { latencyMs: 200 })
   const destroyed = []
   const history = []
   const up = () => agents.network.running()
@@ -58,6 +60,18 @@ function run(seed) {
       destroyed.push(...members)
       return members
     },
+    rollBack() {
+      const member = random.pick(up())
+      const restore = agents.copyDisk(member)
+      watch(agents, second, history)
+      // The others can tell from this write that the copy is old.
+      agents.ask(member, { type: 'label-node', member, labels: { copied: 'yes' }, copies: null })
+      watch(agents, second, history)
+      agents.powerOff(member)
+      restore()
+      agents.start(member)
+      return [member]
+    },
     forget() {
       const members = up()
       for (const member of members) forgetAt(member)
@@ -74,6 +88,7 @@ function run(seed) {
   agents.advance(5 * second)
   // The order in which a second quorum is most likely, and then any.
   const names = ['shutDown', 'start', 'partition', 'shutDown', 'start', 'destroy', 'forget']
+  if (seed % 2 === 0) names.push('rollBack')
   const drawn = Array.from({ length: 4 }, () => random.pick(Object.keys(steps)))
   for (const name of [...names.filter(() => random.chance(5, 6)), ...drawn]) {
     history.push(`${name} ${steps[name]().join('')}`)
@@ -91,6 +106,7 @@ function run(seed) {
   for (const member of up()) {
     const quorum = agents.core(member).view().quorum()
     assert.equal([quorum.voters, quorum.reached], [voters, voters], history.join(', '))
+    assert.not.ok(agents.journalKeys(member).includes('voter-rolled-back'), history.join(', '))
   }
 }
 

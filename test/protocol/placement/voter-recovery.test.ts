@@ -2,6 +2,7 @@
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { defaultConfig } from '../../../protocol/base/config.ts'
+import { Random } from '../../../protocol/base/random.ts'
 import { Registers } from '../../../scripts/testbed/worlds/registers.ts'
 
 const recovery = suite('protocol/placement/voter-recovery')
@@ -23,6 +24,15 @@ function forget(agents, at, members) {
 function shutDown(agents, member) {
   agents.tell(member, { type: 'leave-requested', keepTasks: false })
   agents.advance(5 * second)
+}
+
+/** The node writes its record after the copy, so the others can tell that the copy is old. */
+function copyDisk(agents, member) {
+  const restore = agents.copyDisk(member)
+  agents.advance(second)
+  agents.ask(member, { type: 'label-node', member, labels: { copied: 'yes' }, copies: null })
+  agents.advance(second)
+  return restore
 }
 
 const quorumAt = (agents, member) => agents.core(member).view().quorum()
@@ -274,10 +284,7 @@ recovery('a survivor with an old disk gets its vote back when two of five are fo
   const registers = start('abcdef')
   const { agents } = registers
   shutDown(agents, 'f')
-  const restore = agents.copyDisk('a')
-  agents.advance(second)
-  agents.ask('a', { type: 'label-node', member: 'a', labels: { copied: 'yes' }, copies: null })
-  agents.advance(second)
+  const restore = copyDisk(agents, 'a')
   for (const member of 'ade') agents.powerOff(member)
   restore()
   agents.start('a')
@@ -290,5 +297,58 @@ recovery('a survivor with an old disk gets its vote back when two of five are fo
   agents.advance(20 * second)
   assert.ok(writes(registers, 'b'))
 })
+
+for (const op of ['read', 'write'])
+  recovery(`a ${op} sees the last write while the voters with current disks are a quorum`, () => {
+    const registers = start('0abcde')
+    const { agents } = registers
+    const done = (operation) => {
+      agents.network.until(() => operation.result !== 'unknown', 15 * second)
+      return operation
+    }
+    const [atA, atC] = [...'ac'].map((member) => ({ member, key: 'x' }))
+    const old = done(registers.write(atA, 'old'))
+    const restore = copyDisk(agents, '0')
+    shutDown(agents, '0')
+    restore()
+    agents.network.partition([...'0ab'], [...'cde'])
+    agents.advance(2 * second)
+    assert.is(done(registers.write(atC, 'new', old)).result, 'ok')
+    for (const member of 'de') agents.powerOff(member)
+    agents.advance(20 * second)
+    for (const at of 'ac') forget(agents, at, 'de')
+    agents.start('0')
+    agents.advance(12 * second)
+    agents.network.heal('0', 'c')
+    agents.network.until(() => quorumAt(agents, 'a').voters === 3, 5 * second)
+    if (op === 'write') agents.network.partition([...'ab'], [...'0c'])
+    const last = done(op === 'read' ? registers.read(atA) : registers.write(atA, 'stale', old))
+    if (last.result === 'ok') assert.is(last.value, 'new')
+    agents.network.healAll()
+    agents.advance(60 * second)
+    assert.is(done(registers.read(atC)).value, 'new')
+    assert.is(quorumAt(agents, 'a').reached, 4)
+  })
+
+for (const [members, lost] of [
+  ['abcde', 'de'],
+  ['abcdefghijkl', 'ghijkl'],
+])
+  recovery(`a full disk is named all the time while ${lost} of ${members} are forgotten`, () => {
+    const { agents } = start(members, { random: new Random(1) })
+    for (const member of lost) agents.powerOff(member)
+    agents.fillDisk('c', true)
+    agents.advance(20 * second)
+    forget(agents, 'a', lost)
+    agents.submit('a', singleton)
+    agents.advance(60 * second)
+    for (let sample = 0; sample < 60; sample++) {
+      agents.advance(second)
+      for (const at of 'abc') assert.equal(quorumAt(agents, at).waitsFor, ['c'], `at ${at}`)
+    }
+    agents.fillDisk('c', false)
+    agents.advance(4 * leaseMs)
+    assert.equal([agents.tasks().length, quorumAt(agents, 'a').waitsFor], [1, undefined])
+  })
 
 recovery.run()
