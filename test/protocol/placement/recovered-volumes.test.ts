@@ -337,6 +337,22 @@ volumes('a restore of another volume brings no slot back to data that it has lef
   assert.equal([stateOf(agents, stale), stateOf(agents, current)], ['left-behind', 'free'])
 })
 
+volumes('deleting the volume of a failover returns the slot to the one that it replaced', () => {
+  const spec = { ...job, volumes: [{ ...data, onLost: 'copy' }] }
+  const [agents, old] = begin(spec)
+  agents.powerOff(old.member)
+  agents.advance(400 * second)
+  const next = inUse(agents)
+  agents.start(old.member)
+  agents.advance(60 * second)
+  assert.is(stateOf(agents, old), 'left-behind')
+  stopJob(agents)
+  assert.ok(giveUp(agents, next, {}).ok)
+  agents.submit(old.member, spec)
+  agents.advance(30 * second)
+  assert.is(inUse(agents).id, old.id)
+})
+
 volumes('what is restored into a volume ranks as data', () => {
   const [agents, old] = begin({ ...neverHealthy, volumes: [{ ...data, onLost: 'copy' }] })
   stopJob(agents)
