@@ -234,7 +234,11 @@ testDocker(
     const leavesChild = async () => {
       // It reports ends in order, so this waits until it is done with earlier commands.
       await runtime.exec(main('a'), ['true'], 30_000)
-      return await runtime.exec(main('a'), ['sh', '-c', 'sleep 60 & exit 4'], 1500)
+      // The timeout has to fall within those 2 s, however long the engine needs for a command.
+      const startedAt = performance.now()
+      await runtime.exec(main('a'), ['true'], 30_000)
+      const timeoutMs = Math.round(performance.now() - startedAt) + 1000
+      return await runtime.exec(main('a'), ['sh', '-c', 'sleep 60 & exit 4'], timeoutMs)
     }
     await until(async () => (await leavesChild()).exitCode === 4, 'its exit code counts')
     assert.is(await runtime.stats(main('b')), undefined)
