@@ -59,9 +59,11 @@ END
   systemctl --quiet --root "$root" add-wants multi-user.target trial.service
   systemctl --quiet --root "$root" mask serial-getty@ttyS0.service
   mkfs.ext4 -q -d "$root" disk 8G
+  # On a busy host the emulated timer is late, and the kernel's check of it would cause a panic.
   timeout 40m nice -n 15 qemu-system-x86_64 -accel tcg -m 2048 -smp 1 -nic none -nographic -kernel kernel/boot/vmlinuz-* \
     -drive file=disk,format=raw,if=none,id=disk,cache=unsafe -device nvme,drive=disk,serial=1 \
-    -append 'root=/dev/nvme0n1 rw console=ttyS0 quiet systemd.show_status=0' </dev/null | stdbuf -oL tr -d '\r\033'
+    -append 'root=/dev/nvme0n1 rw console=ttyS0 quiet no_timer_check systemd.show_status=0' </dev/null |
+    stdbuf -oL tr -d '\r\033'
 }
 
 case $1 in

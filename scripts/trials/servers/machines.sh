@@ -23,7 +23,7 @@ power_on() {
   local number=${numbers[$1]}
   # Vector instructions, mitigations and a second core cost more to emulate than they gain.
   local options="root=/dev/vda rw console=ttyS0 quiet mitigations=off audit=0 init_on_alloc=0 norandmaps nowatchdog"
-  options+=" transparent_hugepage=never tsc=reliable systemd.setenv=NODE_COMPILE_CACHE=/var/cache/node"
+  options+=" transparent_hugepage=never tsc=reliable no_timer_check systemd.setenv=NODE_COMPILE_CACHE=/var/cache/node"
   options+=" net.ifnames=0 systemd.hostname=$1 ip=198.51.100.$number::198.51.100.254:255.255.255.0::eth0:none"
   # In a session of its own it survives Ctrl-C until its journal is saved, and the kernel schedules it separately.
   setsid timeout 3h qemu-system-x86_64 -accel tcg,tb-size=1024 -cpu Nehalem -smp 1 -m 2048 -nodefaults -display none \
