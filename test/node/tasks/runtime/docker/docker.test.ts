@@ -230,17 +230,18 @@ testDocker(
       break
     }
     assert.ok((await runtime.stats(main('a')))!.cpu > 50)
-    // Docker keeps the output open for 2 s more while a child has it.
-    const leavesChild = async () => {
-      // It reports ends in order, so this waits until it is done with earlier commands.
+    // Docker keeps the output open for 2 s more while a child has it. The timeout has to fall within them, however
+    // slow the engine is. It was too short without an exit code, and too long with the child's output.
+    const leavesChild = ['sh', '-c', '(sleep 1.5; echo late; sleep 60) & exit 4']
+    let timeoutMs = 1000
+    const timesOutAfterExit = async () => {
+      // Docker reports ends in order, so this waits until it is done with earlier commands.
       await runtime.exec(main('a'), ['true'], 30_000)
-      // The timeout has to fall within those 2 s, however long the engine needs for a command.
-      const startedAt = performance.now()
-      await runtime.exec(main('a'), ['true'], 30_000)
-      const timeoutMs = Math.round(performance.now() - startedAt) + 1000
-      return await runtime.exec(main('a'), ['sh', '-c', 'sleep 60 & exit 4'], timeoutMs)
+      const { exitCode, output } = await runtime.exec(main('a'), leavesChild, timeoutMs)
+      timeoutMs += exitCode === null ? 1000 : -500
+      return exitCode === 4 && output === ''
     }
-    await until(async () => (await leavesChild()).exitCode === 4, 'its exit code counts')
+    await until(timesOutAfterExit, 'its exit code counts', 120_000)
     assert.is(await runtime.stats(main('b')), undefined)
     assert.is((await failureOf(runtime.exec(main('b'), ['true'], 100))).code, 'not-running')
     assert.equal(told, [])
