@@ -353,6 +353,23 @@ volumes('deleting the volume of a failover returns the slot to the one that it r
   assert.is(inUse(agents).id, old.id)
 })
 
+volumes('deleting the volume that won after a partition returns the slot to its rival', () => {
+  const agents = start()
+  agents.network.partition(['a'], [...'bcd'])
+  agents.advance(20 * second)
+  for (const member of 'ab') agents.submit(member, job)
+  agents.advance(200 * second)
+  agents.network.healAll()
+  agents.advance(90 * second)
+  const winner = inUse(agents)
+  const rival = volumesOf(agents).find(({ state }) => state === 'left-behind')
+  stopJob(agents)
+  assert.ok(giveUp(agents, winner, {}).ok)
+  agents.submit('b', job)
+  agents.advance(30 * second)
+  assert.is(inUse(agents).id, rival.id)
+})
+
 volumes('what is restored into a volume ranks as data', () => {
   const [agents, old] = begin({ ...neverHealthy, volumes: [{ ...data, onLost: 'copy' }] })
   stopJob(agents)
