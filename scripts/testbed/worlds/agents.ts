@@ -252,6 +252,15 @@ export class Agents {
     }
   }
 
+  /** Like `copyDisk`, but the node then writes its record, so the others can tell that the copy is old. */
+  copyOldDisk(member: MemberId, advance = (ms: number): void => this.advance(ms)): () => void {
+    const restore = this.copyDisk(member)
+    advance(1000)
+    this.ask(member, { type: 'label-node', member, labels: { at: `${this.now}` }, copies: null })
+    advance(1000)
+    return restore
+  }
+
   fillDisk(member: MemberId, isFull: boolean): void {
     this.#agent(member).isDiskFull = isFull
   }

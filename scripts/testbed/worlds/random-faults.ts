@@ -58,16 +58,7 @@ const faults: { readonly [name: string]: Fault } = {
     repair(agents)
     // Nothing can be promised about a second old disk while the first has not recovered.
     agents.advance(5 * agents.config.leaseMs)
-    const restore = agents.copyDisk(member!)
-    // The node writes its record again, by which the others can tell that the copy is old.
-    agents.advance(1000)
-    agents.ask(member!, {
-      type: 'label-node',
-      member: member!,
-      labels: { at: `${agents.now}` },
-      copies: null,
-    })
-    agents.advance(1000)
+    const restore = agents.copyOldDisk(member!)
     const rest = agents.members().filter((each) => each !== member && each !== other)
     agents.network.partition([other], [member!, ...rest])
     agents.advance(lastsMs)

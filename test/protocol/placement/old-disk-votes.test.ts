@@ -30,12 +30,9 @@ function read(registers: Registers, member: string): string | undefined {
   return operation.result === 'ok' ? operation.value : undefined
 }
 
-/** The node writes its record after the copy, so the others know more of it than the copy does. */
+/** The returned function restarts the node from an old copy of its disk. */
 function snapshot(agents: Agents, member: string): () => void {
-  const restore = agents.copyDisk(member)
-  agents.advance(second)
-  agents.ask(member, { type: 'label-node', member, labels: { copied: 'yes' }, copies: null })
-  agents.advance(second)
+  const restore = agents.copyOldDisk(member)
   return () => {
     agents.kill(member)
     restore()

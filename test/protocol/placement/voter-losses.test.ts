@@ -62,11 +62,7 @@ function run(seed) {
     },
     rollBack() {
       const member = random.pick(up())
-      const restore = agents.copyDisk(member)
-      watch(agents, second, history)
-      // The others can tell from this write that the copy is old.
-      agents.ask(member, { type: 'label-node', member, labels: { copied: 'yes' }, copies: null })
-      watch(agents, second, history)
+      const restore = agents.copyOldDisk(member, (ms) => watch(agents, ms, history))
       agents.powerOff(member)
       restore()
       agents.start(member)

@@ -26,15 +26,6 @@ function shutDown(agents, member) {
   agents.advance(5 * second)
 }
 
-/** The node writes its record after the copy, so the others can tell that the copy is old. */
-function copyDisk(agents, member) {
-  const restore = agents.copyDisk(member)
-  agents.advance(second)
-  agents.ask(member, { type: 'label-node', member, labels: { copied: 'yes' }, copies: null })
-  agents.advance(second)
-  return restore
-}
-
 const quorumAt = (agents, member) => agents.core(member).view().quorum()
 
 /** Lets time pass, and fails if the singleton runs twice meanwhile. */
@@ -284,7 +275,7 @@ recovery('a survivor with an old disk gets its vote back when two of five are fo
   const registers = start('abcdef')
   const { agents } = registers
   shutDown(agents, 'f')
-  const restore = copyDisk(agents, 'a')
+  const restore = agents.copyOldDisk('a')
   for (const member of 'ade') agents.powerOff(member)
   restore()
   agents.start('a')
@@ -308,7 +299,7 @@ for (const op of ['read', 'write'])
     }
     const [atA, atC] = [...'ac'].map((member) => ({ member, key: 'x' }))
     const old = done(registers.write(atA, 'old'))
-    const restore = copyDisk(agents, '0')
+    const restore = agents.copyOldDisk('0')
     shutDown(agents, '0')
     restore()
     agents.network.partition([...'0ab'], [...'cde'])
