@@ -312,17 +312,23 @@ volumes('a slot waits for a volume on which a task has run, although it was neve
   assert.is(inUse(agents).id, old.id)
 })
 
-volumes('a restore of another volume brings no slot back to data that it has left behind', () => {
+/** Submits `spec` at the isolated node `a` and then `job` at the majority, and heals the partition. */
+function runOnBothSides(spec: { [field: string]: unknown }): Agents {
   const agents = start()
-  const both = { volumes: [data, { name: 'cache', size: 100 }] }
   agents.network.partition(['a'], [...'bcd'])
   agents.advance(20 * second)
-  agents.submit('a', { ...neverHealthy, ...both })
+  agents.submit('a', spec)
   agents.advance(second)
   agents.submit('b', job)
   agents.advance(200 * second)
   agents.network.healAll()
   agents.advance(90 * second)
+  return agents
+}
+
+volumes('a restore of another volume brings no slot back to data that it has left behind', () => {
+  const both = { volumes: [data, { name: 'cache', size: 100 }] }
+  const agents = runOnBothSides({ ...neverHealthy, ...both })
   const current = inUse(agents)
   stopJob(agents)
   const [stale, cache] = ['data', 'cache'].map((name) =>
@@ -354,13 +360,7 @@ volumes('deleting the volume of a failover returns the slot to the one that it r
 })
 
 volumes('deleting the volume that won after a partition returns the slot to its rival', () => {
-  const agents = start()
-  agents.network.partition(['a'], [...'bcd'])
-  agents.advance(20 * second)
-  for (const member of 'ab') agents.submit(member, job)
-  agents.advance(200 * second)
-  agents.network.healAll()
-  agents.advance(90 * second)
+  const agents = runOnBothSides(job)
   const winner = inUse(agents)
   const rival = volumesOf(agents).find(({ state }) => state === 'left-behind')
   stopJob(agents)
