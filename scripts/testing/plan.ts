@@ -26,6 +26,7 @@ const longest = [
   'e2e/joins',
   'e2e/tour',
   'static-checks',
+  'sim/shards',
   'sim/promises',
   'sim/fuzz/mixed',
   'sim/encoding',

@@ -231,7 +231,7 @@ testDocker(
     }
     assert.ok((await runtime.stats(main('a')))!.cpu > 50)
     // Docker keeps the output open for 2 s more while a child has it. The timeout has to fall within them, however
-    // slow the engine is. It was too short without an exit code, and too long with the child's output.
+    // slow the engine is. It is too short without an exit code, and too long with the child's output.
     const leavesChild = ['sh', '-c', '(sleep 1.5; echo late; sleep 60) & exit 4']
     let timeoutMs = 1000
     const timesOutAfterExit = async () => {
