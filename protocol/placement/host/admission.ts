@@ -10,9 +10,10 @@
 import type { JobId, MemberId, Millis, Stamp } from '../../base/id.ts'
 import { remembered } from '../../base/remembered.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
-import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
+import { fixedPorts, type JobSpec, slotResources, stablePortNames } from '../../records/job/job.ts'
 import { allocationIdOf } from '../../records/job/job-id.ts'
 import { add, noResources, type Resources } from '../../records/job/resources.ts'
+import { hasVolumesOf, sharedVolumes } from '../../records/job/volume.ts'
 import type { NodeBody } from '../../records/node.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Succession } from '../../records/rebalance.ts'
@@ -49,6 +50,8 @@ export interface OwnState {
   readonly isCordoned: boolean
   /** True once it is known which tasks run here, and all that nobody wants have ended. */
   readonly isSettled: boolean
+  /** Whether older records of the job may still be on their way to this node. */
+  mayLackRecordsOf(job: Job, now: Millis): boolean
   readonly canPersist: boolean
   lacksRoomFor(kind: WriteClass): boolean
   /** The capacity of the node without what its allocations take that have not ended. */
@@ -64,7 +67,7 @@ export interface OwnState {
   /** Returns why the version may not begin here, if it is quarantined. */
   quarantineOf(job: JobId, version: JobVersion, now: Millis): Reason | undefined
   refusalOfNeighbours(spec: JobSpec, slot: Pick<WantedSlot, 'job' | 'slot'>): Reason | undefined
-  readonly volumes: Pick<OwnVolumes, 'refusal' | 'heldBy' | 'portsOf'>
+  readonly volumes: Pick<OwnVolumes, 'refusal' | 'holds' | 'heldBy' | 'portsOf'>
   readonly addresses: Pick<OwnAddresses, 'refusal'>
   readonly reservations: Pick<Reservations, 'refusal' | 'portsFor'>
 }
@@ -97,8 +100,24 @@ export function refusalToHost(
     refusalNow(own) ??
     (own.isCordoned ? { code: 'node-cordoned', message: 'cordoned' } : undefined) ??
     refusalOfRequest(wanted, asked) ??
-    (asked === undefined ? undefined : refusalToBegin(asked, wanted, own, now))
+    (asked && refusalWhileCatchingUp(asked, wanted, own, now)) ??
+    (asked && refusalToBegin(asked, wanted, own, now))
   )
+}
+
+/** Without the earlier records of the slot, it would get an empty volume or new stable ports. */
+function refusalWhileCatchingUp(
+  job: Job,
+  slot: WantedSlot,
+  own: OwnState,
+  now: Millis,
+): Reason | undefined {
+  const { spec } = job
+  const hasState =
+    hasVolumesOf('slot', spec) || sharedVolumes(spec).length > 0 || stablePortNames(spec).length > 0
+  if (!hasState || !own.mayLackRecordsOf(job, now) || own.volumes.holds(spec, slot))
+    return undefined
+  return { code: 'node-starting', message: 'the node is still catching up with the cluster' }
 }
 
 /** Returns why this member takes no slot of any job now. */

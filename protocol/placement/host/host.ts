@@ -20,13 +20,15 @@ import { type Resources, subtract } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { missingDocument } from '../job/documents.ts'
+import type { Job } from '../job/job.ts'
 import { securityViolation } from '../job/security-level.ts'
 import { refusalOfNeighbours } from '../neighbours/host-rules.ts'
 import type { Availability } from '../state/availability.ts'
-import type { PlacementContext } from '../state/context.ts'
+import { isAlone, type PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { BeginResponse, PlaceRequest, PlaceResponse, StopRequest } from '../state/message.ts'
 import type { Placed } from '../state/placed.ts'
+import { bornAt } from '../steward/hold-off.ts'
 import type { Step } from '../tasks/step.ts'
 import { fitsInstead, ineligibility, type OwnState } from './admission.ts'
 import { LocalJobs, type LocalJobsInit } from './local-jobs.ts'
@@ -69,6 +71,7 @@ export class Host {
   readonly #deadlines = new Deadlines()
   #node: NodeBody
   #phase: Phase = 'new'
+  #startedAt: Millis = Infinity
   /** By when all tasks have to stop, because the agent is about to end. Undefined while it stays. */
   #leavesAt: Millis | undefined
   /** How many allocations and jobs this step may still look at. */
@@ -106,6 +109,7 @@ export class Host {
 
   start(now: Millis): void {
     this.#phase = 'observing'
+    this.#startedAt = now
     this.allocations.restoreVolumes(now)
     for (const placed of this.#inventory.allocationsOn(this.#context.self))
       this.#restore(placed, now)
@@ -299,6 +303,12 @@ export class Host {
     return this.allocations.hasWork || this.#jobs.hasWork
   }
 
+  /** A node without join addresses may have founded the cluster. So it does not wait for jobs that came after it. */
+  #mayLackRecordsOf(job: Job, now: Millis): boolean {
+    if (isAlone(this.#context) || (this.#context.hasCaughtUp?.(now) ?? true)) return false
+    return this.#node.joins === true || bornAt(job) < this.#startedAt
+  }
+
   ownState(): OwnState {
     const { self } = this.#context
     const { roster, volumes, addresses } = this.allocations
@@ -309,6 +319,7 @@ export class Host {
       isDraining: this.#inventory.isDraining(self),
       isCordoned: this.#inventory.isCordoned(self),
       isSettled: this.#phase === 'working' && this.#orphans.isEmpty,
+      mayLackRecordsOf: (job, now) => this.#mayLackRecordsOf(job, now),
       canPersist: this.#context.canPersist(),
       lacksRoomFor: (kind) => this.#context.lacksRoomFor?.(kind) ?? false,
       free: subtract(this.#node.capacity, this.#availability.withClaims(volumes.committed)),

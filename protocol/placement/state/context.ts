@@ -80,6 +80,8 @@ export interface PlacementContext {
     readonly wasRolledBack: boolean
     readonly followsUncheckedLife: boolean
   }
+  /** Whether the replica has what the others wrote before this life. Left out, it has. */
+  hasCaughtUp?(now: Millis): boolean
   /** Left out, this node has all records. */
   shards?(): ShardFacts
   /** Asks the member whether it is there. */

@@ -146,6 +146,11 @@ export class OwnVolumes {
       : add(committed, spaceOf([...this.#volumes.values()]))
   }
 
+  /** Whether a volume of the slot is here. */
+  holds(spec: JobSpec, slot: Slot): boolean {
+    return [...this.#heldFor(spec, slot)].some(([, body]) => !body.isOfNode)
+  }
+
   /** What the volumes take that are here already, and that an allocation of the slot would use. */
   heldBy(spec: JobSpec, slot: Slot): Resources {
     return spaceOf([...this.#heldFor(spec, slot)].map(([, body]) => body))

@@ -11,7 +11,7 @@
  */
 
 import type { ClusterTime } from '../../base/cluster-time.ts'
-import type { Config } from '../../base/config.ts'
+import { agreementMs, type Config } from '../../base/config.ts'
 import { Deadlines } from '../../base/deadline.ts'
 import { compareText, type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
@@ -68,6 +68,8 @@ export class AntiEntropy {
   #quietUntil: Millis = 0
   #lastId = 0
   #isPaused = false
+  /** See `hasAgreed`. */
+  #agreedFrom: Millis = Infinity
 
   constructor(init: AntiEntropyInit) {
     this.#init = init
@@ -172,6 +174,16 @@ export class AntiEntropy {
     return this.#peers.apartMs(this.#init.peers(), now)
   }
 
+  /** Whether it has held the same as each neighbour in this life, or its first comparison was `agreementMs` ago. */
+  hasAgreed(now: Millis): boolean {
+    return now >= this.#agreedFrom
+  }
+
+  /** Counts as having agreed, because the records were copied from a replica that has all. */
+  assumeAgreed(): void {
+    this.#agreedFrom = -Infinity
+  }
+
   /** Whether no comparison is under way or awaited. */
   get isAtRest(): boolean {
     return this.#sessions.size === 0 && this.#deadlines.next() === undefined
@@ -265,9 +277,7 @@ export class AntiEntropy {
   }
 
   #finish(member: MemberId, session: Session, now: Millis): void {
-    this.failures.clear()
-    this.hasCompared = true
-    this.#init.onCompared(now)
+    this.#noteCompared(now)
     const isEqual = this.#peers.isEqual(member)
     if (session.isUseful) this.#pace.onRepaired(now)
     if (!isEqual && !session.isUseful) this.#quietUntil = now + this.#config.antiEntropyIntervalMs
@@ -289,11 +299,17 @@ export class AntiEntropy {
   }
 
   #noteEqual(member: MemberId, now: Millis): void {
+    this.#noteCompared(now)
+    this.#peers.noteEqual(member, now)
+    this.#deadlines.clear(`start/${member}`)
+    if (!this.hasAgreed(now) && this.apartMs(now) < Infinity) this.#agreedFrom = now
+  }
+
+  #noteCompared(now: Millis): void {
     this.failures.clear()
     this.hasCompared = true
     this.#init.onCompared(now)
-    this.#peers.noteEqual(member, now)
-    this.#deadlines.clear(`start/${member}`)
+    this.#agreedFrom = Math.min(this.#agreedFrom, now + agreementMs)
   }
 
   /** When two members ask each other at once, the question of the one with the smaller id stands. */

@@ -1,4 +1,5 @@
 /** Decides how far this node's replica can be trusted. */
+import { agreementMs } from '../../../../protocol/base/config.ts'
 import type { ClusterView } from '../../../../protocol/contract/view.ts'
 import type { Timers } from '../../../base/controller/timers.ts'
 
@@ -17,9 +18,6 @@ export interface ReplicaStateInit {
   readonly isNew: boolean
   readonly timers: Timers
 }
-
-/** While writes never pause, two nodes may never have the same records at the same moment. */
-const agreementMs = 60_000
 
 export class ReplicaState {
   /** It has not caught up, and there is nobody to ask. Then it works with what it has (guarantee S8). */
