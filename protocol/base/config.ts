@@ -166,7 +166,7 @@ export const defaultConfig: Config = {
 /** Gossip brings every record to everybody within this time. */
 export const newsMs = 2000
 
-/** While writes never pause, two nodes may never have the same records. A new node waits this long for that. */
+/** Two nodes may never have the same records, for example under constant writes. A node waits this long for that. */
 export const agreementMs = 60_000
 
 /** From this size on, a busy cluster saves messages at the cost of some delay. Smaller ones have few enough. */

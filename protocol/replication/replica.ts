@@ -59,13 +59,7 @@ export class Replica {
     writer.adopt(other.#parts.writer)
     const own = this.get(kinds.node.key(this.self))
     if (own !== undefined) writer.observe(own)
-    this.antiEntropy.assumeAgreed()
-  }
-
-  /** A restarted node needs one comparison. A new node needs more, because the other side may be just as new. */
-  hasCaughtUp(now: Millis): boolean {
-    const isNew = this.lastLifeEndedAt === undefined
-    return isNew ? this.antiEntropy.hasAgreed(now) : this.disk === 'current'
+    this.antiEntropy.catchUp.skip()
   }
 
   /** The last time that an earlier life of the agent knew; undefined in its first life. */

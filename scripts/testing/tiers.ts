@@ -163,6 +163,7 @@ const long = [
   'protocol/healed-duplicates',
   'protocol/membership/membership',
   'protocol/mesh/addresses',
+  'protocol/placement/catching-up',
   'protocol/placement/contention/preemption',
   'protocol/placement/host/chaos',
   'protocol/placement/leases-model',

@@ -20,7 +20,7 @@ import { type Resources, subtract } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { missingDocument } from '../job/documents.ts'
-import type { Job } from '../job/job.ts'
+import { bornAt, type Job } from '../job/job.ts'
 import { securityViolation } from '../job/security-level.ts'
 import { refusalOfNeighbours } from '../neighbours/host-rules.ts'
 import type { Availability } from '../state/availability.ts'
@@ -28,7 +28,6 @@ import { isAlone, type PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { BeginResponse, PlaceRequest, PlaceResponse, StopRequest } from '../state/message.ts'
 import type { Placed } from '../state/placed.ts'
-import { bornAt } from '../steward/hold-off.ts'
 import type { Step } from '../tasks/step.ts'
 import { fitsInstead, ineligibility, type OwnState } from './admission.ts'
 import { LocalJobs, type LocalJobsInit } from './local-jobs.ts'
@@ -71,6 +70,7 @@ export class Host {
   readonly #deadlines = new Deadlines()
   #node: NodeBody
   #phase: Phase = 'new'
+  /** In steady time, because `now` leaps where the clock was far behind. */
   #startedAt: Millis = Infinity
   /** By when all tasks have to stop, because the agent is about to end. Undefined while it stays. */
   #leavesAt: Millis | undefined
@@ -109,7 +109,7 @@ export class Host {
 
   start(now: Millis): void {
     this.#phase = 'observing'
-    this.#startedAt = now
+    this.#startedAt = this.#context.steadyTime(now)
     this.allocations.restoreVolumes(now)
     for (const placed of this.#inventory.allocationsOn(this.#context.self))
       this.#restore(placed, now)
@@ -306,7 +306,8 @@ export class Host {
   /** A node without join addresses may have founded the cluster. So it does not wait for jobs that came after it. */
   #mayLackRecordsOf(job: Job, now: Millis): boolean {
     if (isAlone(this.#context) || (this.#context.hasCaughtUp?.(now) ?? true)) return false
-    return this.#node.joins === true || bornAt(job) < this.#startedAt
+    const jobAgeMs = now - this.#context.toNow(bornAt(job))
+    return this.#node.joins === true || jobAgeMs > this.#context.steadyTime(now) - this.#startedAt
   }
 
   ownState(): OwnState {

@@ -1,7 +1,7 @@
 /** A job as placement sees it, put together from its records. */
 
 import { hashText, hex32 } from '../../base/hash.ts'
-import type { JobId, MemberId, Stamp } from '../../base/id.ts'
+import { type JobId, type MemberId, type Millis, millisOf, type Stamp } from '../../base/id.ts'
 import { shared } from '../../base/sharing.ts'
 import type { AllocationBody } from '../../records/allocation.ts'
 import type { Settings } from '../../records/deployment.ts'
@@ -155,3 +155,8 @@ const jobFrom = shared(
     }
   },
 )
+
+/** When the job was first submitted. An edit does not make an old job new. */
+export function bornAt(job: Pick<Job, 'born' | 'stamp'>): Millis {
+  return millisOf(job.born > 0 ? job.born : job.stamp)
+}

@@ -11,9 +11,9 @@
  */
 
 import { type Config, newsMs } from '../../base/config.ts'
-import { type JobId, type Millis, millisOf } from '../../base/id.ts'
+import type { JobId, Millis } from '../../base/id.ts'
 import { SparseMap } from '../../base/sparse.ts'
-import type { Job } from '../job/job.ts'
+import { bornAt, type Job } from '../job/job.ts'
 
 export class HoldOff {
   readonly #config: Pick<Config, 'placementSettleMs' | 'placementFormingMs'>
@@ -59,9 +59,4 @@ export class HoldOff {
     this.#nextPrune = now + this.#config.placementSettleMs
     for (const [job, until] of this.#until) if (until <= now) this.#until.delete(job)
   }
-}
-
-/** When the job was first submitted. An edit does not make an old job new. */
-export function bornAt(job: Pick<Job, 'born' | 'stamp'>): Millis {
-  return millisOf(job.born > 0 ? job.born : job.stamp)
 }

@@ -11,7 +11,7 @@
  */
 
 import type { ClusterTime } from '../../base/cluster-time.ts'
-import { agreementMs, type Config } from '../../base/config.ts'
+import type { Config } from '../../base/config.ts'
 import { Deadlines } from '../../base/deadline.ts'
 import { compareText, type MemberId, type Millis, millisOf } from '../../base/id.ts'
 import { limits } from '../../base/limits.ts'
@@ -24,6 +24,7 @@ import { packNames, unpackNames } from '../store/packed-hashes.ts'
 import type { ReplicaRecord } from '../store/record.ts'
 import type { RecordMap } from '../store/record-map.ts'
 import { answerTo, withMore } from './answer.ts'
+import { CatchUp } from './catch-up.ts'
 import { describeEntries } from './comparison.ts'
 import type { DeltaLog } from './delta-log.ts'
 import { Failures } from './failures.ts'
@@ -54,6 +55,7 @@ export interface AntiEntropyInit {
 
 export class AntiEntropy {
   readonly failures = new Failures()
+  readonly catchUp: CatchUp
   /** In this life it has held the same as a neighbour, or has completed a comparison with one. */
   hasCompared = false
   readonly #init: AntiEntropyInit
@@ -68,14 +70,13 @@ export class AntiEntropy {
   #quietUntil: Millis = 0
   #lastId = 0
   #isPaused = false
-  /** See `hasAgreed`. */
-  #agreedFrom: Millis = Infinity
 
   constructor(init: AntiEntropyInit) {
     this.#init = init
     this.#map = init.map
     this.#config = init.config
     this.#peers = new PeerTable(init)
+    this.catchUp = new CatchUp(this.#peers, init.peers)
     this.#pace = new StormPace(init.config.antiEntropyIntervalMs)
   }
 
@@ -162,6 +163,7 @@ export class AntiEntropy {
     if (session?.ask?.id !== answer.id) return this.failures.noteLateAnswer()
     session.handOverToo(handBack)
     this.#noteUse(session, joined, now)
+    if (session.isUseful) this.catchUp.noteUnfinished(from, now)
     this.#peers.get(from).root = nameOf(answer.root)
     if (answer.busy === true) return this.#putOff(from, now + this.#config.antiEntropySettleMs)
     session.take(answer)
@@ -172,16 +174,6 @@ export class AntiEntropy {
   /** See `PeerTable.apartMs`. */
   apartMs(now: Millis): Millis {
     return this.#peers.apartMs(this.#init.peers(), now)
-  }
-
-  /** Whether it has held the same as each neighbour in this life, or its first comparison was `agreementMs` ago. */
-  hasAgreed(now: Millis): boolean {
-    return now >= this.#agreedFrom
-  }
-
-  /** Counts as having agreed, because the records were copied from a replica that has all. */
-  assumeAgreed(): void {
-    this.#agreedFrom = -Infinity
   }
 
   /** Whether no comparison is under way or awaited. */
@@ -271,13 +263,14 @@ export class AntiEntropy {
     const session = this.#sessions.get(member)
     if (session?.ask === undefined) return
     session.attempts += 1
+    this.catchUp.noteUnfinished(member, now)
     if (session.attempts < attemptsMax) return this.#send(member, session.ask, now, out)
     this.#putOff(member, now + this.#config.antiEntropySettleMs)
     this.failures.add(now)
   }
 
   #finish(member: MemberId, session: Session, now: Millis): void {
-    this.#noteCompared(now)
+    this.#noteCompared(member, now)
     const isEqual = this.#peers.isEqual(member)
     if (session.isUseful) this.#pace.onRepaired(now)
     if (!isEqual && !session.isUseful) this.#quietUntil = now + this.#config.antiEntropyIntervalMs
@@ -299,17 +292,16 @@ export class AntiEntropy {
   }
 
   #noteEqual(member: MemberId, now: Millis): void {
-    this.#noteCompared(now)
+    this.#noteCompared(member, now)
     this.#peers.noteEqual(member, now)
     this.#deadlines.clear(`start/${member}`)
-    if (!this.hasAgreed(now) && this.apartMs(now) < Infinity) this.#agreedFrom = now
   }
 
-  #noteCompared(now: Millis): void {
+  #noteCompared(member: MemberId, now: Millis): void {
     this.failures.clear()
     this.hasCompared = true
     this.#init.onCompared(now)
-    this.#agreedFrom = Math.min(this.#agreedFrom, now + agreementMs)
+    this.catchUp.noteCompared(member, now)
   }
 
   /** When two members ask each other at once, the question of the one with the smaller id stands. */

@@ -15,6 +15,8 @@ export interface Peer {
   /** When its root was last heard to equal ours, and the position of the log at that time. */
   agreedAt: Millis | undefined
   agreedPosition: number
+  /** A comparison with it has ended, or it has had our root. */
+  isCompared: boolean
   /** No comparison with it is begun before this. */
   quietUntil: Millis
   /** When it last asked us a question. */
@@ -27,6 +29,7 @@ const unheard: Peer = {
   differsSince: undefined,
   agreedAt: undefined,
   agreedPosition: 0,
+  isCompared: false,
   quietUntil: 0,
   askedAt: undefined,
 }

@@ -1,11 +1,11 @@
-/** A new node that lacks the records of a slot does not start it with an empty volume or new stable ports. */
+/** A node that lacks the records of a slot does not start it with an empty volume or new stable ports. */
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { Agents } from '../../../scripts/testbed/worlds/agents.ts'
 import { database, members, places, second } from './volume-cluster.ts'
 
 const catchingUp = suite('protocol/placement/catching-up')
-/** With this id, the new node `f` becomes the steward. */
+/** With this id, the late node `f` becomes the steward. */
 const id = 'db2'
 const withVolume = { ...database(1, 1), id }
 const withStablePort = {
@@ -13,77 +13,103 @@ const withStablePort = {
   tasks: [{ ...withVolume.tasks[0], ports: [{ name: 'peer', stable: true }] }],
 }
 
-/** Runs the job, and powers its node off. Then `newcomers` join, and get no old records until `release`. */
-function joinSlowly(job, newcomers: string[], { joins = true } = {}) {
-  const isNew = (member: string) => newcomers.includes(member)
-  let isSlow = true
+/** Two late nodes can complete a comparison with each other, which tells them nothing. */
+const arrivals = {
+  'one new node': {},
+  'no join addresses': { joins: false },
+  'no join addresses, and a clock that is behind': { joins: false, clockMs: -600 * second },
+  'three new nodes': { late: ['e', 'f', 'g'] },
+  'two new nodes that meet each other first': { late: ['e', 'f'], meetFirst: true },
+  'two new nodes, and one restarts': { late: ['e', 'f'], restarts: true },
+  'two new nodes, for minutes': { late: ['e', 'f'], slowMs: 150 * second },
+  'two nodes that were off': { late: ['e', 'f'], wereOff: true },
+}
+
+/** Runs the job, and powers its node off. Then the `late` nodes arrive, and get no old records until `release`. */
+function arriveSlowly(job, arrival) {
+  const { late = ['f'], joins = true, clockMs = 0, slowMs = 25 * second } = arrival
+  let isSlow = false
   let isSync = false
   const agents = new Agents({
+    isQuiet: true,
     onEffect: (_, effect) => {
       isSync = effect.type === 'send' && /^sync-(ask|answer)$/.test(effect.message.type)
     },
-    isLost: (from, to) => isSlow && isSync && isNew(from) !== isNew(to),
+    isLost: (from, to) => isSlow && isSync && late.includes(from) !== late.includes(to),
   })
+  const startLate = () => {
+    for (const member of late) {
+      if (joins) agents.joining.add(member)
+      agents.start(member, { disk: 1000 }, clockMs)
+    }
+  }
   for (const member of members) agents.start(member, { disk: 1000 })
-  agents.advance(20 * second)
+  if (arrival.wereOff) {
+    startLate()
+    agents.advance(20 * second)
+    for (const member of late) agents.powerOff(member)
+  }
+  agents.advance(40 * second)
   agents.submit('a', job)
   agents.advance(20 * second)
   const holder = agents.starts[0]!.at
-  const [other] = members.filter((member) => member !== holder)
-  const portsAt = (member: string) =>
-    agents
-      .core(other!)
-      .view()
-      .allocations()
-      .find((each) => each.member === member)!.body.ports
-  const ports = portsAt(holder)
+  const other = members.find((member) => member !== holder)!
   for (const member of members)
-    agents.ask(other!, { type: 'drain-node', member, draining: member !== holder, copies: null })
+    agents.ask(other, { type: 'drain-node', member, draining: member !== holder, copies: null })
   agents.advance(second)
   agents.powerOff(holder)
   agents.advance(20 * second)
-  for (const member of newcomers) {
-    if (joins) agents.joining.add(member)
-    agents.start(member, { disk: 1000 })
+
+  isSlow = true
+  if (arrival.meetFirst) agents.network.partition(late, members)
+  startLate()
+  if (arrival.meetFirst) {
+    agents.advance(3 * second)
+    for (const member of late) {
+      for (const old of members) agents.network.heal(member, old)
+      agents.network.dial(member, other)
+    }
   }
   agents.advance(2 * second)
-  assert.is(agents.core('f').view().stewardOf(id), 'f')
-  // The job now reaches the new nodes by gossip, without the records of its slot.
-  agents.submit(other!, { ...job, labels: { edited: 'yes' } })
-  agents.advance(25 * second)
+  // The job now reaches the late nodes by gossip, without the records of its slot.
+  agents.submit(other, { ...job, labels: { edited: 'yes' } })
+  agents.advance(second / 2)
+  if (arrival.restarts) {
+    agents.kill('f')
+    agents.advance(second / 2)
+    agents.start('f')
+  }
+  agents.advance(slowMs)
   const release = () => {
     isSlow = false
     agents.advance(60 * second)
   }
-  return { agents, holder, ports, portsAt, release }
+  return { agents, holder, other, release }
 }
 
-// Several new nodes can complete a comparison among themselves, which tells them nothing.
-for (const newcomers of [['f'], ['e', 'f', 'g']])
-  for (const joins of [true, false]) {
-    const title = `${newcomers}, ${joins ? 'with' : 'without'} join addresses`
+for (const [title, arrival] of Object.entries(arrivals)) {
+  catchingUp(`a slot waits for its volume: ${title}`, () => {
+    const { agents, holder, release } = arriveSlowly(withVolume, arrival)
+    release()
+    assert.is(agents.starts.length, 1)
+    agents.start(holder)
+    agents.advance(30 * second)
+    assert.equal(places(agents), [`0@${holder}`])
+  })
 
-    catchingUp(`a slot waits for its volume: ${title}`, () => {
-      const { agents, holder, release } = joinSlowly(withVolume, newcomers, { joins })
-      release()
-      assert.is(agents.starts.length, 1)
-      agents.start(holder)
-      agents.advance(30 * second)
-      assert.equal(places(agents), [`0@${holder}`])
-    })
-
-    catchingUp(`a slot keeps its stable port: ${title}`, () => {
-      const { agents, ports, portsAt, release } = joinSlowly(withStablePort, newcomers, { joins })
-      release()
-      const { at } = agents.starts.at(-1)!
-      assert.ok(newcomers.includes(at))
-      assert.is(typeof ports.peer, 'number')
-      assert.equal(portsAt(at), ports)
-    })
-  }
+  catchingUp(`a slot keeps its stable port: ${title}`, () => {
+    const { agents, other, release } = arriveSlowly(withStablePort, arrival)
+    release()
+    const allocations = agents.core(other).view().allocations()
+    const ports = allocations.map(({ body }) => body.ports.peer)
+    assert.is(places(agents).length, 1)
+    assert.ok(ports.length > 1)
+    assert.equal([...new Set(ports)], [20_000])
+  })
+}
 
 catchingUp('a slot without a volume or a stable port does not wait', () => {
-  const { agents } = joinSlowly({ id, tasks: withVolume.tasks }, ['f'])
+  const { agents } = arriveSlowly({ id, tasks: withVolume.tasks }, {})
   assert.equal(places(agents), ['0@f'])
 })
 
