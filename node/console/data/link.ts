@@ -6,7 +6,8 @@ const patienceMs = 2500
 
 /** The time of the last answer, in milliseconds since the page was opened. */
 const answeredAt = signal(performance.now())
-const isSilent = signal(false)
+/** When the agent first failed to answer after that. */
+const silentSince = signal<number | undefined>(undefined)
 
 /** How long the last answer took, in milliseconds. */
 export const answerMs = signal<number | undefined>(undefined)
@@ -20,17 +21,22 @@ setInterval(() => {
 /** How old the picture is, in milliseconds, once the agent does not answer any more. Undefined while it does. */
 export const staleMs = computed(() => {
   const age = second.value && performance.now() - answeredAt.value
-  return isSilent.value && age > patienceMs ? age : undefined
+  return silentSince.value !== undefined && age > patienceMs ? age : undefined
 })
+
+/** How long the agent has failed to answer. The last answer may be much older, because pages ask rarely. */
+export const silentMs = computed(() =>
+  silentSince.value === undefined ? 0 : second.value && performance.now() - silentSince.value,
+)
 
 export function noteAnswer(tookMs: number): void {
   answeredAt.value = performance.now()
-  isSilent.value = false
+  silentSince.value = undefined
   answerMs.value = answerMs.value === undefined ? tookMs : answerMs.value * 0.7 + tookMs * 0.3
 }
 
 export function noteSilence(): void {
-  isSilent.value = true
+  silentSince.value ??= performance.now()
 }
 
 /**
@@ -53,18 +59,29 @@ function makeRoom(): void {
   givenUp.value += 1
 }
 
+/** A browser makes one WebSocket handshake at a time, and delays each one more the more have failed. */
+let isAsking = false
+/** A late sign of life still counts until then. */
+const signMaxMs = 3 * patienceMs
+
 /**
  * Asks for a sign of life while an answer is late, since a browser waits for minutes. It asks with a WebSocket, which
  * is not one of the six connections. Any answer will do, also a refusal.
  */
 export async function askForSign(): Promise<void> {
+  if (isAsking) return
+  isAsking = true
   const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/healthz`)
+  const late = setTimeout(noteSilence, patienceMs)
   const isThere = await new Promise<boolean>((resolve) => {
     socket.onclose = () => resolve(true)
-    setTimeout(resolve, patienceMs, false)
+    setTimeout(resolve, signMaxMs, false)
   })
+  clearTimeout(late)
   socket.close()
-  if (!isThere) return noteSilence()
+  isAsking = false
+  if (!isThere) return
+  silentSince.value = undefined
   makeRoom()
   otherWindows.postMessage('')
 }

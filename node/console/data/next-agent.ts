@@ -3,7 +3,7 @@ import { effect, signal } from '@preact/signals'
 import type { OtherAgent } from '../../api/cluster/other-agents.ts'
 import { ask } from './client.ts'
 import { holdsWork } from './drafts.ts'
-import { staleMs } from './link.ts'
+import { silentMs, staleMs } from './link.ts'
 import { live } from './live.ts'
 
 /** An agent that is started again is back within so long, and then nobody has to move. */
@@ -34,7 +34,7 @@ async function search(): Promise<void> {
   )
   isSearching = false
   const next = nextAgent.value
-  if (next !== undefined && !next.needsToken && !holdsWork() && staleMs.value !== undefined)
+  if (next !== undefined && !next.needsToken && !holdsWork() && silentMs.value > waitMs)
     location.replace(linkAt(next))
 }
 
@@ -47,5 +47,5 @@ async function probe(agent: OtherAgent): Promise<OtherAgent> {
 
 effect(() => {
   if (staleMs.value === undefined) nextAgent.value = undefined
-  else if (staleMs.value > waitMs && nextAgent.peek() === undefined) void search()
+  else if (silentMs.value > waitMs && nextAgent.peek() === undefined) void search()
 })

@@ -52,6 +52,30 @@ test('four windows with logs share the few connections of a browser', async () =
   await browser.close()
 })
 
+test('a page stays with its agent if a busy browser delays the sign of life', async () => {
+  const { api } = cluster.agents[0]!
+  const window = await page.context().browser()!.newPage()
+  const signs = new Set()
+  await window.routeWebSocket('**/healthz', (socket) => {
+    signs.add(socket)
+    socket.onClose(() => signs.delete(socket))
+  })
+  await Promise.all([window.waitForResponse('**/v1/cluster/agents'), window.goto(`${api}/#/`)])
+  await window.locator('.summary').waitFor()
+  const { promise: hasRoom, resolve: makeRoom } = Promise.withResolvers()
+  await window.route(`${api}/v1/**`, (route) => hasRoom.then(() => route.continue()))
+  const warning = window.getByText('Last updated').first()
+  await warning.waitFor({ timeout: 60_000 })
+  // A browser queues handshakes, so each further one would delay the others.
+  assert.ok(signs.size <= 1, `${signs.size} handshakes at once`)
+  for (const socket of signs) await socket.close()
+  makeRoom()
+  await warning.waitFor({ state: 'detached', timeout: 60_000 })
+  assert.ok(window.url().startsWith(api))
+  await window.unrouteAll({ behavior: 'ignoreErrors' })
+  await window.close()
+})
+
 test('a page that cannot show what an agent tells leaves the way to the others open', async () => {
   const path = '**/v1/jobs?brief=true*'
   await page.route(path, async (route) => {
