@@ -330,7 +330,7 @@ function createPlacement(
     networkWishesOf: (spec) =>
       networkWishesOf(spec, { record: context.read, keys: (prefix) => replica.keys(prefix) }),
     disk: () => replica,
-    hasCaughtUp: (now) => replica.antiEntropy.catchUp.isDone(now),
+    catchUp: () => replica.antiEntropy.catchUp,
     wasDropped: (key) => replica.wasDropped(key),
     isDurable: (key) => replica.isDurable(key),
     canPersist: () => !replica.storageFailed,

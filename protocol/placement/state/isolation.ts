@@ -13,9 +13,10 @@
  */
 
 import type { Config } from '../../base/config.ts'
-import type { MemberId, Millis, Stamp } from '../../base/id.ts'
+import type { JobId, MemberId, Millis, Stamp } from '../../base/id.ts'
 import { isMinority } from '../../base/majority.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
+import { kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Job } from '../job/job.ts'
 import { plainTime } from '../timetable/compact-time.ts'
@@ -162,6 +163,23 @@ export class Isolation {
     return this.#episode && this.#waitOf(this.#episode, 'stops other instances', now)
   }
 
+  /**
+   * Whether the job was last written by a member that is out of reach, while this one has not been with a majority
+   * since its start. It may then know only a part of the job's records. No wait makes up for that.
+   */
+  mayKnowOnlyPartOf(job: Job, now: Millis): boolean {
+    const { config, context } = this.#init
+    const catchUp = context.catchUp?.()
+    if (catchUp === undefined) return false
+    const reached = catchUp.areLinksCompared(now) ? this.#reached() : []
+    const met = Math.max(reached.length, catchUp.comparedCount)
+    const author = lastAuthorOf(context, job.scheduled ? jobOfRun(job.id) : job.id)
+    if (author === undefined || author === context.self || reached.includes(author)) return false
+    if (context.presentCount() > config.fullMeshMax) return met < linksEnough
+    // A new member knows the others before it has their node records.
+    return isMinority(met + 1, expectedMembers(context, [...new Set(context.known())]).length)
+  }
+
   get isStale(): boolean {
     return this.#episode?.type === 'stale'
   }
@@ -225,4 +243,11 @@ export class Isolation {
     const { context, inventory } = this.#init
     return expectedMembers(context, inventory.nodeIds()).length
   }
+}
+
+/** The member that took the last change of the job's spec or count. */
+function lastAuthorOf({ read }: PlacementContext, job: JobId): MemberId | undefined {
+  const spec = read(kinds.spec.key(job))
+  const count = read(kinds.count.key(job))
+  return (count && spec && count.stamp > spec.stamp ? count : spec)?.author
 }

@@ -23,6 +23,10 @@ const arrivals = {
   'two new nodes, and one restarts': { late: ['e', 'f'], restarts: true },
   'two new nodes, for minutes': { late: ['e', 'f'], slowMs: 150 * second },
   'two nodes that were off': { late: ['e', 'f'], wereOff: true },
+  'a new node in a network partition': { partitionMs: 600 * second },
+  'a new node that restarts in a network partition': { partitionMs: 600 * second, restarts: true },
+  'two new nodes in a network partition': { late: ['e', 'f'], partitionMs: 600 * second },
+  'a node that was off, in a network partition': { wereOff: true, partitionMs: 600 * second },
 }
 
 /** Runs the job, and powers its node off. Then the `late` nodes arrive, and get no old records until `release`. */
@@ -60,27 +64,32 @@ function arriveSlowly(job, arrival) {
   agents.powerOff(holder)
   agents.advance(20 * second)
 
-  isSlow = true
-  if (arrival.meetFirst) agents.network.partition(late, members)
-  startLate()
-  if (arrival.meetFirst) {
-    agents.advance(3 * second)
+  const connect = () => {
     for (const member of late) {
       for (const old of members) agents.network.heal(member, old)
       agents.network.dial(member, other)
     }
   }
+  isSlow = true
+  if (arrival.meetFirst) agents.network.partition(late, members)
+  startLate()
+  if (arrival.meetFirst) {
+    agents.advance(3 * second)
+    connect()
+  }
   agents.advance(2 * second)
   // The job now reaches the late nodes by gossip, without the records of its slot.
   agents.submit(other, { ...job, labels: { edited: 'yes' } })
   agents.advance(second / 2)
+  if (arrival.partitionMs) agents.network.partition(late, members)
   if (arrival.restarts) {
     agents.kill('f')
     agents.advance(second / 2)
     agents.start('f')
   }
-  agents.advance(slowMs)
+  agents.advance(arrival.partitionMs ?? slowMs)
   const release = () => {
+    if (arrival.partitionMs) connect()
     isSlow = false
     agents.advance(60 * second)
   }
@@ -112,5 +121,22 @@ catchingUp('a slot without a volume or a stable port does not wait', () => {
   const { agents } = arriveSlowly({ id, tasks: withVolume.tasks }, {})
   assert.equal(places(agents), ['0@f'])
 })
+
+const waysOut = {
+  'the others are forgotten': (agents) => {
+    for (const member of members) agents.ask('f', { type: 'forget-node', member, copies: null })
+  },
+  'the job is changed there': (agents) =>
+    agents.submit('f', { ...withVolume, labels: { edited: 'again' } }),
+}
+
+for (const [title, act] of Object.entries(waysOut))
+  catchingUp(`a new node that is left alone starts the slot once ${title}`, () => {
+    const { agents } = arriveSlowly(withVolume, { partitionMs: 60 * second })
+    assert.equal(places(agents), [])
+    act(agents)
+    agents.advance(60 * second)
+    assert.equal(places(agents), ['0@f'])
+  })
 
 catchingUp.run()
