@@ -122,7 +122,7 @@ function refusalWhileCatchingUp(
     code: 'node-starting',
     message:
       "an unreachable node may have this instance's data or ports; " +
-      'bring it back, forget it, or change the job on this node',
+      'bring that node back, or forget it to start without them',
   }
 }
 

@@ -83,6 +83,7 @@ export interface PlacementContext {
   /** See replication/sync/catch-up.ts. Left out, the replica has what the others wrote. */
   catchUp?(): {
     readonly comparedCount: number
+    readonly unfinished: { keys(): Iterable<MemberId> }
     isDone(now: Millis): boolean
     areLinksCompared(now: Millis): boolean
   }

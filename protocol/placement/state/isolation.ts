@@ -18,11 +18,11 @@ import { isMinority } from '../../base/majority.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
-import type { Job } from '../job/job.ts'
+import { bornAt, type Job } from '../job/job.ts'
 import { plainTime } from '../timetable/compact-time.ts'
 import type { PlacementContext } from './context.ts'
 import { Downtime } from './downtime.ts'
-import { expectedMembers } from './forgotten.ts'
+import { expectedMembers, isGoneForGood } from './forgotten.ts'
 import type { Inventory } from './inventory.ts'
 
 export interface IsolationInit {
@@ -64,6 +64,8 @@ export class Isolation {
   #episode: Episode | undefined
   #downtime: Downtime | undefined
   #reviewAt: Millis | undefined
+  /** In steady time. */
+  #startedAt: Millis = 0
 
   constructor(init: IsolationInit) {
     this.#init = init
@@ -71,8 +73,9 @@ export class Isolation {
 
   start(now: Millis): void {
     const { context, inventory } = this.#init
-    if (inventory.nodeCount <= 1 || this.#expected() <= 1) return
     const since = context.steadyTime(now)
+    this.#startedAt = since
+    if (inventory.nodeCount <= 1 || this.#expected() <= 1) return
     let knownUpTo: Stamp = 0
     for (const id of inventory.jobIds()) knownUpTo = Math.max(knownUpTo, inventory.job(id)!.stamp)
     this.#episode = { type: 'stale', since, knownUpTo }
@@ -164,8 +167,9 @@ export class Isolation {
   }
 
   /**
-   * Whether the job was last written by a member that is out of reach, while this one has not been with a majority
-   * since its start. It may then know only a part of the job's records. No wait makes up for that.
+   * Whether this member may know only a part of the job's records, because it has not been with a majority since its
+   * start. No wait makes up for that. A job that was last changed on this side is exempt, unless the job is older than
+   * an interrupted catch-up.
    */
   mayKnowOnlyPartOf(job: Job, now: Millis): boolean {
     const { config, context } = this.#init
@@ -174,8 +178,15 @@ export class Isolation {
     const reached = catchUp.areLinksCompared(now) ? this.#reached() : []
     const met = Math.max(reached.length, catchUp.comparedCount)
     const author = lastAuthorOf(context, job.scheduled ? jobOfRun(job.id) : job.id)
-    if (author === undefined || author === context.self || reached.includes(author)) return false
-    if (context.presentCount() > config.fullMeshMax) return met < linksEnough
+    const isOfThisSide = author === undefined || author === context.self || reached.includes(author)
+    if (context.presentCount() > config.fullMeshMax) return !isOfThisSide && met < linksEnough
+    if (isOfThisSide && context.toNow(bornAt(job)) >= this.#toNow(this.#startedAt)) return false
+    // These count even if they have left cleanly, and the members that were met may be new as well.
+    const missed = [...catchUp.unfinished.keys()].filter(
+      (member) => !reached.includes(member) && !isGoneForGood(context, member),
+    )
+    if (missed.length > 0 && missed.length >= met) return true
+    if (isOfThisSide) return false
     // A new member knows the others before it has their node records.
     return isMinority(met + 1, expectedMembers(context, [...new Set(context.known())]).length)
   }

@@ -19,6 +19,8 @@ export class CatchUp {
   #linksSettleAt: Millis = -Infinity
   /** The peer table forgets those that are absent. */
   readonly #met = new SparseSet<MemberId>()
+  /** Those that were linked during the catch-up, and not compared since. */
+  readonly unfinished = new SparseSet<MemberId>()
 
   constructor(table: PeerTable, peers: () => readonly MemberId[]) {
     this.#table = table
@@ -46,12 +48,16 @@ export class CatchUp {
   }
 
   noteLinked(member: MemberId, now: Millis): void {
-    if (!this.#isCompared(member)) this.#linksSettleAt = now + agreementMs
+    if (this.#isCompared(member)) return
+    this.#linksSettleAt = now + agreementMs
+    const isFirst = now < (this.#endsAt ?? Infinity) && !this.#met.has(member)
+    if (isFirst && this.unfinished.size < metMax) this.unfinished.add(member)
   }
 
   noteCompared(member: MemberId, now: Millis): void {
     this.#table.get(member).isCompared = true
     if (this.#met.size < metMax) this.#met.add(member)
+    this.unfinished.delete(member)
     this.#endsAt ??= now + agreementMs
   }
 

@@ -25,6 +25,7 @@ const arrivals = {
   'two nodes that were off': { late: ['e', 'f'], wereOff: true },
   'a new node in a network partition': { partitionMs: 600 * second },
   'a new node that restarts in a network partition': { partitionMs: 600 * second, restarts: true },
+  'a new node whose peers shut down': { othersLeave: true, partitionMs: 300 * second },
   'two new nodes in a network partition': { late: ['e', 'f'], partitionMs: 600 * second },
   'a node that was off, in a network partition': { wereOff: true, partitionMs: 600 * second },
 }
@@ -81,6 +82,10 @@ function arriveSlowly(job, arrival) {
   // The job now reaches the late nodes by gossip, without the records of its slot.
   agents.submit(other, { ...job, labels: { edited: 'yes' } })
   agents.advance(second / 2)
+  const leavers = arrival.othersLeave ? members.filter((member) => member !== holder) : []
+  for (const member of leavers) agents.tell(member, { type: 'leave-requested', keepTasks: false })
+  if (leavers.length > 0) agents.advance(10 * second)
+  for (const member of leavers) agents.powerOff(member)
   if (arrival.partitionMs) agents.network.partition(late, members)
   if (arrival.restarts) {
     agents.kill('f')
@@ -89,6 +94,7 @@ function arriveSlowly(job, arrival) {
   }
   agents.advance(arrival.partitionMs ?? slowMs)
   const release = () => {
+    for (const member of leavers) agents.start(member)
     if (arrival.partitionMs) connect()
     isSlow = false
     agents.advance(60 * second)
@@ -122,21 +128,20 @@ catchingUp('a slot without a volume or a stable port does not wait', () => {
   assert.equal(places(agents), ['0@f'])
 })
 
-const waysOut = {
-  'the others are forgotten': (agents) => {
-    for (const member of members) agents.ask('f', { type: 'forget-node', member, copies: null })
-  },
-  'the job is changed there': (agents) =>
-    agents.submit('f', { ...withVolume, labels: { edited: 'again' } }),
-}
+catchingUp('a new node that is left alone starts the slot once the others are forgotten', () => {
+  const { agents } = arriveSlowly(withVolume, { partitionMs: 60 * second })
+  assert.equal(places(agents), [])
+  for (const member of members) agents.ask('f', { type: 'forget-node', member, copies: null })
+  agents.advance(60 * second)
+  assert.equal(places(agents), ['0@f'])
+})
 
-for (const [title, act] of Object.entries(waysOut))
-  catchingUp(`a new node that is left alone starts the slot once ${title}`, () => {
-    const { agents } = arriveSlowly(withVolume, { partitionMs: 60 * second })
-    assert.equal(places(agents), [])
-    act(agents)
-    agents.advance(60 * second)
-    assert.equal(places(agents), ['0@f'])
-  })
+catchingUp('a new node that is left alone starts a new job, but not an edited one', () => {
+  const { agents } = arriveSlowly(withVolume, { partitionMs: 60 * second })
+  agents.submit('f', { ...withVolume, labels: { edited: 'again' } })
+  agents.submit('f', { ...withVolume, id: 'new' })
+  agents.advance(60 * second)
+  assert.equal(agents.tasks(), ['new.0@f'])
+})
 
 catchingUp.run()
