@@ -330,7 +330,7 @@ function createPlacement(
     networkWishesOf: (spec) =>
       networkWishesOf(spec, { record: context.read, keys: (prefix) => replica.keys(prefix) }),
     disk: () => replica,
-    catchUp: () => replica.antiEntropy.catchUp,
+    hasCaughtUp: (now) => replica.antiEntropy.catchUp.isDone(now),
     wasDropped: (key) => replica.wasDropped(key),
     isDurable: (key) => replica.isDurable(key),
     canPersist: () => !replica.storageFailed,

@@ -144,9 +144,7 @@ export const refusalCodes = {
   'node-away': code('The agent is restarting.'),
   'node-draining': code('The node is draining.'),
   'node-cordoned': code('The node is cordoned.'),
-  'node-starting': code(
-    'The agent is still recovering its tasks, catching up, or lacks records that only unreachable nodes have.',
-  ),
+  'node-starting': code('The agent is still recovering its tasks or catching up.'),
   'storage-failed': code('The node cannot write to its disk.'),
   'no-state-room': code("The replicated state, or the node's share of it, is full."),
   'request-outdated': code('The node and the scheduler disagree about the job for a moment.'),

@@ -10,9 +10,10 @@
 import type { JobId, MemberId, Millis, Stamp } from '../../base/id.ts'
 import { remembered } from '../../base/remembered.ts'
 import { type AllocationBody, isEnded } from '../../records/allocation.ts'
-import { fixedPorts, type JobSpec, slotResources } from '../../records/job/job.ts'
+import { fixedPorts, type JobSpec, slotResources, stablePortNames } from '../../records/job/job.ts'
 import { allocationIdOf } from '../../records/job/job-id.ts'
 import { add, noResources, type Resources } from '../../records/job/resources.ts'
+import { hasVolumesOf, sharedVolumes } from '../../records/job/volume.ts'
 import type { NodeBody } from '../../records/node.ts'
 import type { Reason } from '../../records/reasons.ts'
 import type { Succession } from '../../records/rebalance.ts'
@@ -34,7 +35,6 @@ import { type JobVersion, versionOf } from '../job/proven-version.ts'
 import { isStrict } from '../job/strict.ts'
 import { stablePorts } from '../state/numbered-ports.ts'
 import type { Placed } from '../state/placed.ts'
-import { keepsState } from '../state/slot-state.ts'
 import { newStatus } from '../tasks/task-state.ts'
 import type { OwnVolumes, TakenVolumes } from '../volumes/own-volumes.ts'
 import type { OwnAddresses } from './mesh-addresses.ts'
@@ -52,8 +52,6 @@ export interface OwnState {
   readonly isSettled: boolean
   /** Whether older records of the job may still be on their way to this node. */
   mayLackRecordsOf(job: Job, now: Millis): boolean
-  /** Whether the slot may have volumes or stable ports that only unreachable nodes know of. */
-  mayHaveMissedSlot(job: Job, slot: number, now: Millis): boolean
   readonly canPersist: boolean
   lacksRoomFor(kind: WriteClass): boolean
   /** The capacity of the node without what its allocations take that have not ended. */
@@ -114,16 +112,12 @@ function refusalWhileCatchingUp(
   own: OwnState,
   now: Millis,
 ): Reason | undefined {
-  if (!keepsState(job.spec) || own.volumes.holds(job.spec, slot)) return undefined
-  if (own.mayLackRecordsOf(job, now))
-    return { code: 'node-starting', message: 'the node is still catching up with the cluster' }
-  if (!own.mayHaveMissedSlot(job, slot.slot, now)) return undefined
-  return {
-    code: 'node-starting',
-    message:
-      "an unreachable node may have this instance's data or ports; " +
-      'bring that node back, or forget it to start without them',
-  }
+  const { spec } = job
+  const hasState =
+    hasVolumesOf('slot', spec) || sharedVolumes(spec).length > 0 || stablePortNames(spec).length > 0
+  if (!hasState || !own.mayLackRecordsOf(job, now) || own.volumes.holds(spec, slot))
+    return undefined
+  return { code: 'node-starting', message: 'the node is still catching up with the cluster' }
 }
 
 /** Returns why this member takes no slot of any job now. */

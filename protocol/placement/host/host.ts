@@ -28,7 +28,6 @@ import { isAlone, type PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { BeginResponse, PlaceRequest, PlaceResponse, StopRequest } from '../state/message.ts'
 import type { Placed } from '../state/placed.ts'
-import { knowsStateOf } from '../state/slot-state.ts'
 import type { Step } from '../tasks/step.ts'
 import { fitsInstead, ineligibility, type OwnState } from './admission.ts'
 import { LocalJobs, type LocalJobsInit } from './local-jobs.ts'
@@ -61,7 +60,6 @@ export class Host {
   readonly #inventory: Inventory
   readonly #recordOf: HostInit['recordOf']
   readonly #quarantines: HostInit['quarantines']
-  readonly #isolation: HostInit['isolation']
   readonly allocations: OwnAllocations
   readonly #jobs: LocalJobs
   readonly #placeRequests: PlaceRequests
@@ -86,7 +84,6 @@ export class Host {
     this.#inventory = inventory
     this.#recordOf = recordOf
     this.#quarantines = init.quarantines
-    this.#isolation = init.isolation
     this.#node = node
     this.#availability = new OwnAvailability(context.self, init)
     const ownState = (): OwnState => this.ownState()
@@ -308,7 +305,7 @@ export class Host {
 
   /** A node without join addresses may have founded the cluster. So it does not wait for jobs that came after it. */
   #mayLackRecordsOf(job: Job, now: Millis): boolean {
-    if (isAlone(this.#context) || (this.#context.catchUp?.().isDone(now) ?? true)) return false
+    if (isAlone(this.#context) || (this.#context.hasCaughtUp?.(now) ?? true)) return false
     const jobAgeMs = now - this.#context.toNow(bornAt(job))
     return this.#node.joins === true || jobAgeMs > this.#context.steadyTime(now) - this.#startedAt
   }
@@ -324,8 +321,6 @@ export class Host {
       isCordoned: this.#inventory.isCordoned(self),
       isSettled: this.#phase === 'working' && this.#orphans.isEmpty,
       mayLackRecordsOf: (job, now) => this.#mayLackRecordsOf(job, now),
-      mayHaveMissedSlot: (job, slot, now) =>
-        !knowsStateOf(job, slot, this.#inventory) && this.#isolation.mayKnowOnlyPartOf(job, now),
       canPersist: this.#context.canPersist(),
       lacksRoomFor: (kind) => this.#context.lacksRoomFor?.(kind) ?? false,
       free: subtract(this.#node.capacity, this.#availability.withClaims(volumes.committed)),

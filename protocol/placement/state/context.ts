@@ -80,13 +80,8 @@ export interface PlacementContext {
     readonly wasRolledBack: boolean
     readonly followsUncheckedLife: boolean
   }
-  /** See replication/sync/catch-up.ts. Left out, the replica has what the others wrote. */
-  catchUp?(): {
-    readonly comparedCount: number
-    readonly unfinished: { keys(): Iterable<MemberId> }
-    isDone(now: Millis): boolean
-    areLinksCompared(now: Millis): boolean
-  }
+  /** Whether the replica has what the others wrote before this life. Left out, it has. */
+  hasCaughtUp?(now: Millis): boolean
   /** Left out, this node has all records. */
   shards?(): ShardFacts
   /** Asks the member whether it is there. */

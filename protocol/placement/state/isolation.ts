@@ -13,16 +13,15 @@
  */
 
 import type { Config } from '../../base/config.ts'
-import type { JobId, MemberId, Millis, Stamp } from '../../base/id.ts'
+import type { MemberId, Millis, Stamp } from '../../base/id.ts'
 import { isMinority } from '../../base/majority.ts'
 import { jobOfRun } from '../../records/job/job-id.ts'
-import { kinds } from '../../records/kinds.ts'
 import type { Reason } from '../../records/reasons.ts'
-import { bornAt, type Job } from '../job/job.ts'
+import type { Job } from '../job/job.ts'
 import { plainTime } from '../timetable/compact-time.ts'
 import type { PlacementContext } from './context.ts'
 import { Downtime } from './downtime.ts'
-import { expectedMembers, isGoneForGood } from './forgotten.ts'
+import { expectedMembers } from './forgotten.ts'
 import type { Inventory } from './inventory.ts'
 
 export interface IsolationInit {
@@ -64,8 +63,6 @@ export class Isolation {
   #episode: Episode | undefined
   #downtime: Downtime | undefined
   #reviewAt: Millis | undefined
-  /** In steady time. */
-  #startedAt: Millis = 0
 
   constructor(init: IsolationInit) {
     this.#init = init
@@ -73,9 +70,8 @@ export class Isolation {
 
   start(now: Millis): void {
     const { context, inventory } = this.#init
-    const since = context.steadyTime(now)
-    this.#startedAt = since
     if (inventory.nodeCount <= 1 || this.#expected() <= 1) return
+    const since = context.steadyTime(now)
     let knownUpTo: Stamp = 0
     for (const id of inventory.jobIds()) knownUpTo = Math.max(knownUpTo, inventory.job(id)!.stamp)
     this.#episode = { type: 'stale', since, knownUpTo }
@@ -166,31 +162,6 @@ export class Isolation {
     return this.#episode && this.#waitOf(this.#episode, 'stops other instances', now)
   }
 
-  /**
-   * Whether this member may know only a part of the job's records, because it has not been with a majority since its
-   * start. No wait makes up for that. A job that was last changed on this side is exempt, unless the job is older than
-   * an interrupted catch-up.
-   */
-  mayKnowOnlyPartOf(job: Job, now: Millis): boolean {
-    const { config, context } = this.#init
-    const catchUp = context.catchUp?.()
-    if (catchUp === undefined) return false
-    const reached = catchUp.areLinksCompared(now) ? this.#reached() : []
-    const met = Math.max(reached.length, catchUp.comparedCount)
-    const author = lastAuthorOf(context, job.scheduled ? jobOfRun(job.id) : job.id)
-    const isOfThisSide = author === undefined || author === context.self || reached.includes(author)
-    if (context.presentCount() > config.fullMeshMax) return !isOfThisSide && met < linksEnough
-    if (isOfThisSide && context.toNow(bornAt(job)) >= this.#toNow(this.#startedAt)) return false
-    // These count even if they have left cleanly, and the members that were met may be new as well.
-    const missed = [...catchUp.unfinished.keys()].filter(
-      (member) => !reached.includes(member) && !isGoneForGood(context, member),
-    )
-    if (missed.length > 0 && missed.length >= met) return true
-    if (isOfThisSide) return false
-    // A new member knows the others before it has their node records.
-    return isMinority(met + 1, expectedMembers(context, [...new Set(context.known())]).length)
-  }
-
   get isStale(): boolean {
     return this.#episode?.type === 'stale'
   }
@@ -254,11 +225,4 @@ export class Isolation {
     const { context, inventory } = this.#init
     return expectedMembers(context, inventory.nodeIds()).length
   }
-}
-
-/** The member that took the last change of the job's spec or count. */
-function lastAuthorOf({ read }: PlacementContext, job: JobId): MemberId | undefined {
-  const spec = read(kinds.spec.key(job))
-  const count = read(kinds.count.key(job))
-  return (count && spec && count.stamp > spec.stamp ? count : spec)?.author
 }

@@ -94,7 +94,6 @@ export class AntiEntropy {
   }
 
   onLinkOpened(member: MemberId, now: Millis, out: EffectSink): void {
-    this.catchUp.noteLinked(member, now)
     if (!this.#leads(member) || this.#isPaused) return
     if (this.#expectsDifferences(now) && !this.#init.isNeighbour(member)) return
     this.#sendRoot(member, { isReply: false }, out)
