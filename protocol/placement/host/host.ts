@@ -303,11 +303,12 @@ export class Host {
     return this.allocations.hasWork || this.#jobs.hasWork
   }
 
-  /** A node without join addresses may have founded the cluster. So it does not wait for jobs that came after it. */
+  /** A job that came after this node needs one comparison, or none if the node may have founded the cluster. */
   #mayLackRecordsOf(job: Job, now: Millis): boolean {
     if (isAlone(this.#context) || (this.#context.hasCaughtUp?.(now) ?? true)) return false
     const jobAgeMs = now - this.#context.toNow(bornAt(job))
-    return this.#node.joins === true || jobAgeMs > this.#context.steadyTime(now) - this.#startedAt
+    if (this.#node.joins && this.#context.disk?.().disk === 'unconfirmed') return true
+    return jobAgeMs > this.#context.steadyTime(now) - this.#startedAt
   }
 
   ownState(): OwnState {
