@@ -118,7 +118,8 @@ export class MemberCore implements Core {
     this.#now = now
     const out = this.#out
     invariant(out.length === 0, 'a step began before the one before had ended')
-    this.#hasNews = !isRoutine(event)
+    // A probe with an equal root can end the joining.
+    this.#hasNews = !isRoutine(event) || this.parts.joining.isActive
     const wasUnsettled = replica.hasUnapplied
     if (wasUnsettled) {
       replica.applyStored(now)

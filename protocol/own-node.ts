@@ -4,6 +4,7 @@ import type { Millis, Stamp } from './base/id.ts'
 import { isSameContent, type Value } from './base/value.ts'
 import { type AddressRange, rangeOf } from './discovery/address-range.ts'
 import type { Placement } from './placement/placement.ts'
+import type { Joining } from './placement/state/joining.ts'
 import { kinds } from './records/kinds.ts'
 import { type NodeBody, troublesMax, withLabels } from './records/node.ts'
 import { behindCondition } from './records/node-conditions.ts'
@@ -16,6 +17,7 @@ const correctionsMax = 8
 export interface OwnNodeParts {
   readonly replica: Replica
   readonly placement: Placement
+  readonly joining: Joining
 }
 
 type OwnBlock = Pick<NodeBody, 'block' | 'lacksBlock' | 'usesMeshInShards'>
@@ -67,7 +69,11 @@ export class OwnNode {
 
   /** Takes over what people have changed. Others read the labels from this node's own record. */
   settle(now: Millis): void {
-    const { replica } = this.#parts
+    const { replica, placement, joining } = this.#parts
+    if (joining.settle(this.#own)) {
+      this.#refresh(now)
+      placement.strictSlots.keeper.onListChanged(now)
+    }
     const retiredBefore = replica.retiredBefore(now)
     const forgottenAt = Math.max(replica.get(this.#forgottenKey)?.stamp ?? 0, retiredBefore)
     if (forgottenAt !== this.#forgottenAt || replica.wasRolledBack !== this.#wasRolledBack) {
@@ -147,15 +153,17 @@ export class OwnNode {
   }
 
   write(now: Millis, block = this.#heldBlock()): void {
-    const { replica } = this.#parts
+    const { replica, joining } = this.#parts
     const key = this.#key
     const clock = this.#clockAheadMs === 0 ? {} : { clockAheadMs: this.#clockAheadMs }
     const troubles = [behindCondition.message, ...(this.#body.troubles ?? [])].slice(0, troublesMax)
     const behind = this.#isBehind && { isBehind: true, troubles }
     const disk = this.#wasRolledBack && { wasRolledBack: true }
-    const { block: _, lacksBlock: __, usesMeshInShards: ___, ...said } = this.#body
+    const { block: _, lacksBlock: __, usesMeshInShards: ___, ...described } = this.#body
+    const { isJoining: ____, joinTargets, ...said } = described
     const body = {
       ...said,
+      ...(joining.isActive && { isJoining: true, ...(joinTargets && { joinTargets }) }),
       ...clock,
       ...behind,
       ...disk,

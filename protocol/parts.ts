@@ -31,7 +31,9 @@ import {
   mayReturn,
   needsClaim,
 } from './placement/state/forgotten.ts'
+import { Joining } from './placement/state/joining.ts'
 import { Rebalancer } from './rebalance/rebalancer.ts'
+import { kinds } from './records/kinds.ts'
 import type { NodeBody } from './records/node.ts'
 import { siteOf } from './records/node.ts'
 import { Replica } from './replication/replica.ts'
@@ -76,6 +78,7 @@ export interface Parts {
   readonly aggregation: Aggregation
   readonly forwarder: Forwarder
   readonly shards: Shards
+  readonly joining: Joining
   readonly leaving: Leaving
   readonly memberJournal: MemberJournal
 }
@@ -97,8 +100,13 @@ export function createParts(
   }
   const recorded: RecordedMembers = recordedMembers(() => ({ membership, replica, placement }))
   const membership = createMembership(init, { ...made, rings, onAck, recorded })
-  const replica = createReplica(init, { ...made, membership })
-  const placement: Placement = createPlacement(init, { ...made, membership, replica }, () => shards)
+  const replica = createReplica(init, { ...made, membership }, () => joining.isActive)
+  const joining: Joining = createJoining(init, { hooks, membership, replica })
+  const placement: Placement = createPlacement(
+    init,
+    { ...made, membership, replica, joining },
+    () => shards,
+  )
   const shards: Shards = createShards(init, { ...made, membership, replica, placement })
   placement.strictSlots.restore(journal, epoch.value === 1)
   placement.host.allocations.pinned.restore(journal)
@@ -129,11 +137,16 @@ export function createParts(
     placement,
     rebalancer,
     requests,
-    coordinator: createCoordinator(init, { ...made, membership, replica }, placement, requests),
+    coordinator: createCoordinator(
+      init,
+      { ...made, membership, replica },
+      { placement, requests, joining },
+    ),
     broadcaster,
     aggregation: createAggregation(self, { broadcaster, membership, placement }),
     forwarder: new Forwarder({ self, epoch, seal, membership, nodeOf }),
     shards,
+    joining,
     leaving,
     memberJournal: new MemberJournal(),
   }
@@ -165,6 +178,25 @@ function recordedMembers(
     needsClaim: (member) => needsClaim(facts, member),
     siteOf: (member) => siteOf(parts().placement.inventory.node(member)),
   }
+}
+
+function knownMembers({ hooks, membership }: Pick<Made, 'hooks' | 'membership'>): MemberId[] {
+  return [...membership.census.known(), ...membership.parts.unlisted.list(hooks.now())]
+}
+
+function createJoining(
+  { self, node }: CoreInit,
+  { hooks, membership, replica }: Pick<Made, 'hooks' | 'membership' | 'replica'>,
+): Joining {
+  const joining = new Joining({
+    self,
+    read: (key) => replica.get(key),
+    stateOf: (member) => membership.stateOf(member),
+    known: () => knownMembers({ hooks, membership }),
+    hasJoined: () => replica.antiEntropy.hasJoined,
+  })
+  if (node.joins) joining.restore(replica.scanKeys(kinds.node.prefix).length > 1)
+  return joining
 }
 
 function createAggregation(
@@ -204,14 +236,14 @@ function createShards(
 function createCoordinator(
   { config }: CoreInit,
   { epoch, hooks, journal, timekeeper, membership, replica }: Omit<Made, 'random' | 'maps'>,
-  placement: Placement,
-  requests: Requests,
+  { placement, requests, joining }: Pick<Parts, 'placement' | 'requests' | 'joining'>,
 ): Coordinator {
   return new Coordinator({
     config,
     replica,
     placement,
     requests,
+    joining,
     journal,
     life: epoch.value,
     stateOf: (member) => membership.stateOf(member),
@@ -276,6 +308,7 @@ function createMembership(
 function createReplica(
   { config, self, seal, shareWeight }: CoreInit,
   { epoch, random, hooks, journal, timekeeper, maps, membership }: Omit<Made, 'replica'>,
+  isJoining: () => boolean,
 ): Replica {
   const isHere = (member: MemberId) => isPresent(membership.stateOf(member))
   return new Replica({
@@ -292,6 +325,7 @@ function createReplica(
       isPresent: isHere,
       isNeighbour: (member) => membership.parts.around.neighbours().includes(member),
       isIsolated: () => membership.census.reachedCount === 1,
+      isJoining,
     },
     maps,
     shareWeight,
@@ -302,9 +336,10 @@ function createReplica(
 
 function createPlacement(
   { config, self, node, news }: CoreInit,
-  { random, hooks, timekeeper, maps, membership, replica }: Omit<Made, 'epoch' | 'journal'>,
+  made: Omit<Made, 'epoch' | 'journal'> & Pick<Parts, 'joining'>,
   shards: () => Shards,
 ): Placement {
+  const { random, hooks, timekeeper, maps, membership, replica, joining } = made
   const context: PlacementContext = {
     self,
     present: () => membership.census.present(),
@@ -312,7 +347,7 @@ function createPlacement(
     takeMoves: () => membership.census.takeMoves(),
     stateOf: (member) => membership.stateOf(member),
     incarnationOf: (member) => membership.incarnationOf(member),
-    known: () => [...membership.census.known(), ...membership.parts.unlisted.list(hooks.now())],
+    known: () => knownMembers(made),
     probe: (member, out) => membership.watch.askOnce(member, hooks.now(), out),
     read: (key) => replica.get(key),
     versions: (key) => replica.versions(key),
@@ -330,6 +365,7 @@ function createPlacement(
     networkWishesOf: (spec) =>
       networkWishesOf(spec, { record: context.read, keys: (prefix) => replica.keys(prefix) }),
     disk: () => replica,
+    joining,
     hasCaughtUp: (now) => replica.antiEntropy.catchUp.isDone(now),
     wasDropped: (key) => replica.wasDropped(key),
     isDurable: (key) => replica.isDurable(key),

@@ -220,6 +220,8 @@ export function connectAgent(
       onStream: (_from, stream) => hooks.onStream(stream),
       onDuplicate: (duplicate) => hooks.onDuplicate(duplicate),
       onNewcomer: hooks.onNewcomer,
+      isJoining: () => hooks.storedView()?.nodeBody(identity.self)?.isJoining === true,
+      onJoinTargets: () => hooks.onChanged(),
       onReport: (level, text) => {
         logger[level](text)
         hooks.onChanged()

@@ -71,6 +71,7 @@ export interface Offer {
   readonly conditions: readonly Condition[]
   readonly addresses: readonly string[]
   readonly relayState?: RelayState
+  readonly joinTargets?: NodeBody['joinTargets']
   readonly capacity: Resources
   readonly runtimes: NodeBody['runtimes']
   readonly policy: NodeBody['policy']
@@ -117,6 +118,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     dialsRelays: true,
     // The first machine of a cluster has `lan` too, so that it answers.
     ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),
+    ...(offer.joinTargets && { joinTargets: offer.joinTargets }),
     host,
     ...(bind !== host && { bindHost: bind }),
     ...(servesOthers(settings.api, offer.machine) && { apiPort: settings.api.port }),

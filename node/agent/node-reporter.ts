@@ -77,6 +77,7 @@ export class NodeReporter {
       conditions: conditions.replicated(),
       addresses: network.addresses(),
       relayState: network.relayState(),
+      joinTargets: network.joinTargets(),
       capacity: this.#capacity,
       runtimes: runtimes.kinds(),
       policy: runtimes.policy?.told,

@@ -6,6 +6,7 @@ import { majorityOf } from '../base/majority.ts'
 import { isPresent, type MemberState } from '../base/member-state.ts'
 import type { Problem } from '../contract/request.ts'
 import type { Placement } from '../placement/placement.ts'
+import { type Joining, joiningAdvice } from '../placement/state/joining.ts'
 import { sayRecoveryWaits } from '../placement/strict/recovery.ts'
 import { nameOfAbsent, quorumUseKey, type VoterList } from '../placement/strict/voters.ts'
 import { isByQuorum } from '../records/by-quorum.ts'
@@ -18,6 +19,7 @@ const namedMax = 5
 export interface ElectorateInit {
   readonly replica: Replica
   readonly placement: Placement
+  readonly joining: Pick<Joining, 'isActive'>
   readonly stateOf: (member: MemberId) => MemberState | undefined
   readonly present: () => readonly MemberId[]
   readonly now: () => Millis
@@ -82,6 +84,7 @@ export class Electorate {
   }
 
   timeoutProblem(rolledBack: MemberId | undefined): Problem {
+    if (this.list() === undefined && this.#init.joining.isActive) return noQuorum(joiningAdvice)
     const awaited = this.#init.placement.strictSlots.keeper.awaitedByRecovery()
     if (awaited?.length) return withForgetHint(sayRecoveryWaits(this.#named(awaited)))
     if (rolledBack !== undefined)

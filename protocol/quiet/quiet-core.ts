@@ -131,7 +131,7 @@ class QuietCore implements Core {
     // The row does not note who has answered, on which leases depend.
     if (!epoch.isDurable || !timekeeper.isPlain || placement.strictSlots.areThere) return
     if (leaving.isLeaving || !replica.antiEntropy.isAtRest || replica.hasUnapplied) return
-    if (replica.disk === 'behind') return
+    if (replica.disk === 'behind' || this.#full.parts.joining.isActive) return
     const state = quietStateOf(membership)
     if (state === undefined) return
     const others = this.#full.othersDeadline ?? Number.POSITIVE_INFINITY

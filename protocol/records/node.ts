@@ -121,6 +121,10 @@ export interface NodeBody {
   readonly installation?: Installation | undefined
   /** How far the clock of the machine is ahead of the cluster's time. Left out while it is right. */
   readonly clockAheadMs?: Millis | undefined
+  /** It is new, and does not have the records of its cluster yet (placement/state/joining.ts). Left out otherwise. */
+  readonly isJoining?: boolean | undefined
+  /** The members behind its join addresses, once all have answered. Left out unless it is joining. */
+  readonly joinTargets?: readonly string[] | undefined
   /** It cannot get the records that others have, so it is no steward. Left out otherwise. */
   readonly isBehind?: boolean | undefined
   /** Its share of the replicated state is full, so no volume may move to it. Left out otherwise. */
@@ -137,6 +141,7 @@ export interface NodeBody {
 }
 
 export const troublesMax = 8
+export const joinTargetsMax = 64
 
 /** The label `site` names a place whose nodes share a network, such as an office or a cloud region. */
 export function siteOf(body: Pick<NodeBody, 'labels'> | undefined): string | undefined {
@@ -192,6 +197,8 @@ export const nodeSchema: Schema<NodeBody> = object(
     platform: optional(text({ max: 64 })),
     installation: optional(installationSchema),
     clockAheadMs: optional(integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)),
+    isJoining: optional(boolean()),
+    joinTargets: optional(list(text({ max: 128 }), joinTargetsMax)),
     isBehind: optional(boolean()),
     lacksStateRoom: optional(boolean()),
     wasRolledBack: optional(boolean()),

@@ -39,6 +39,8 @@ export interface ReplicaHooks {
   isNeighbour?(member: MemberId): boolean
   /** No other member answers probes, though they may not be declared down yet. */
   isIsolated?(): boolean
+  /** See placement/state/joining.ts. */
+  isJoining?(): boolean
 }
 
 export interface ReplicaInit {
@@ -128,6 +130,7 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     presentCount: () => hooks.presentCount(),
     onCompared: (now) => history.disk.onCompared(now),
     isNeighbour: (member) => hooks.isNeighbour?.(member) ?? true,
+    isJoining: () => hooks.isJoining?.() === true,
     isStorm: (now) => gossip.isStorm(now),
   })
   const isIsolated = () => hooks.isIsolated?.() === true

@@ -34,6 +34,7 @@ import { serviceAlertOf } from '../placement/job/service-alert.ts'
 import { minHealthyOf } from '../placement/job/update-policy.ts'
 import type { Placement } from '../placement/placement.ts'
 import type { Inventory } from '../placement/state/inventory.ts'
+import type { Joining } from '../placement/state/joining.ts'
 import type { Placed } from '../placement/state/placed.ts'
 import { ofSlot } from '../placement/state/placed-list.ts'
 import { restoreHold } from '../placement/volumes/restore.ts'
@@ -75,6 +76,7 @@ interface Sources {
   readonly membership: Membership
   readonly replica: Replica
   readonly placement: Placement
+  readonly joining: Joining
   readonly shards: Shards
   readonly requests: Requests
   readonly rebalancer: Rebalancer

@@ -7,14 +7,16 @@ import { isPresent } from '../base/member-state.ts'
 import type { ClusterView, QuorumView } from '../contract/view.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { Placement } from '../placement/placement.ts'
+import type { Joining } from '../placement/state/joining.ts'
 
 interface Sources {
   readonly self: MemberId
   readonly membership: Membership
   readonly placement: Placement
+  readonly joining: Joining
 }
 
-export function viewQuorum({ membership, placement }: Sources): QuorumView {
+export function viewQuorum({ membership, placement, joining }: Sources): QuorumView {
   const { voters, founders } = placement.strictSlots
   const recorded = voters.recorded() ?? []
   const members = recorded.length > 0 ? recorded : founders.candidates().slice(0, limits.voters)
@@ -24,8 +26,7 @@ export function viewQuorum({ membership, placement }: Sources): QuorumView {
   return {
     // A cluster of one node needs no election.
     elected:
-      recorded.length > 0 ||
-      (members.length === 1 && !founders.awaitsCluster && waitsFor.length === 0),
+      recorded.length > 0 || (members.length === 1 && !joining.isActive && waitsFor.length === 0),
     voters: members.length,
     reached,
     needed,

@@ -52,6 +52,7 @@ const long = [
   'e2e/jobs/schedules',
   'e2e/jobs/strict-slots',
   'e2e/joins',
+  'e2e/new-cluster',
   'e2e/disk-pressure',
   'e2e/mesh/',
   'e2e/kubernetes/collector',

@@ -148,7 +148,7 @@ function destroy({ simulator, tally }: Scene, machine: Machine): Undo {
   return () => {}
 }
 
-/** The new machines join those that remain. If they reached only each other, they would be another cluster. */
+/** The new machines join those that remain. If none remains, the first one starts a new cluster. */
 function replace(
   scene: Scene,
   { sameName, forget }: Extract<FaultShape, { fault: 'replace' }>,
@@ -162,7 +162,7 @@ function replace(
     const others = simulator.machines.filter(({ isDestroyed }) => !isDestroyed)
     const seeds = remaining.length > 0 ? [...remaining] : others
     const name = sameName ? old.name : undefined
-    const machine = simulator.addMachine(undefined, { joins: true, name })
+    const machine = simulator.addMachine(undefined, { joins: seeds.length > 0, name })
     simulator.network.placeBeside(machine.index, old.index)
     machine.start([])
     for (const seed of random.sample(seeds, 3)) simulator.links.dialler.join(machine, seed)
@@ -222,10 +222,6 @@ export function retryJoin(simulator: Simulator, machine: Machine): void {
   const seeds = simulator.up().filter((other) => other !== machine)
   for (const seed of seeds.slice(0, 3))
     if (view.node(seed.id)?.body === undefined) simulator.links.dialler.join(machine, seed)
-}
-
-function hasJoined(machine: Machine): boolean {
-  return machine.isLazy || !machine.node.joins || machine.core.view().nodes().length > 1
 }
 
 function mark({ simulator }: Scene, machines: readonly Machine[], condition: Condition): void {
@@ -396,8 +392,7 @@ function addMembers(
   skewUs: number,
   isBesideSeed: boolean,
 ): Undo {
-  // New nodes that reach only each other would be a cluster of their own.
-  const known = simulator.up().filter(hasJoined)
+  const known = simulator.up()
   if (known.length === 0) return () => {}
   for (let i = 0; i < count; i++) {
     const machine = simulator.addMachine(undefined, { joins: true })

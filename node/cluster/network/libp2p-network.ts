@@ -17,6 +17,7 @@ import { Gossip } from './gossip.ts'
 import { JoinLoop } from './join/join.ts'
 import { JoinReport } from './join/report.ts'
 import { StrangerReport } from './join/strangers.ts'
+import { JoinTargets } from './join/targets.ts'
 import { createNode, type Node } from './libp2p.ts'
 import { Links } from './links.ts'
 import { isRunning } from './liveness.ts'
@@ -31,6 +32,7 @@ import { toMultiaddr } from './wire/address.ts'
 import { circuitProtocols, networkKey, type ProtocolIds, protocolIds } from './wire/cluster.ts'
 import { Counters, type NetworkCounters } from './wire/counters.ts'
 import { OwnLife } from './wire/life.ts'
+import { resolveAll } from './wire/resolve.ts'
 import { openLimit, toDuplex } from './wire/stream.ts'
 import { timing } from './wire/timing.ts'
 
@@ -40,6 +42,7 @@ interface Parts {
   gossip: Gossip
   index: ServiceIndex
   join: JoinLoop
+  joinTargets: JoinTargets
   sweep: Sweep
   peerAddresses: Controller
   relaying: Relaying
@@ -53,8 +56,14 @@ export function createNetwork(init: NetworkInit): Network {
   return new Libp2pNetwork(init)
 }
 
-function controllersOf({ sweep, peerAddresses, join, index }: Parts): Controller[] {
-  return [sweep.controller, peerAddresses, join.controller, index.controller]
+function controllersOf({ sweep, peerAddresses, join, joinTargets, index }: Parts): Controller[] {
+  return [
+    sweep.controller,
+    peerAddresses,
+    join.controller,
+    joinTargets.controller,
+    index.controller,
+  ]
 }
 
 class Libp2pNetwork implements Network {
@@ -242,6 +251,10 @@ class Libp2pNetwork implements Network {
     await this.#parts?.join.firstRound
   }
 
+  joinTargets(): readonly MemberId[] | undefined {
+    return this.#parts?.joinTargets.members
+  }
+
   conditions(): readonly Condition[] {
     const isAlone = this.#parts?.links.count === 0
     const joins = isAlone ? this.#joins.conditions(this.#init.handlers.stoppedAddresses?.()) : []
@@ -341,7 +354,7 @@ class Libp2pNetwork implements Network {
 
   #build(node: Node): Parts {
     const counters = this.#counters
-    const { join, find, remembered = [], former = [] } = this.#init
+    const { join, find = resolveAll, remembered = [], former = [] } = this.#init
     const handlers = this.#whileRunning(this.#init.handlers)
     guardDht(node.services.dht, this.#peers, counters)
     this.#routing.install(node)
@@ -397,6 +410,14 @@ class Libp2pNetwork implements Network {
         present,
         report: this.#joins,
       }),
+      joinTargets: new JoinTargets({
+        links,
+        given: join,
+        find,
+        own: () => this.addresses(),
+        isJoining: () => handlers.isJoining?.() ?? false,
+        onFound: () => handlers.onJoinTargets?.(),
+      }),
       peerAddresses: peerAddresses(node, (member) => handlers.addressesOf(member)),
       sweep: new Sweep({ node, links, lasting, counters, onSwept: (now) => relaying.look(now) }),
     }
@@ -414,6 +435,7 @@ class Libp2pNetwork implements Network {
       },
       onLinkOpened: (member) => {
         this.#parts?.index.onLinkOpened()
+        this.#parts?.joinTargets.onLinkOpened()
         if (this.#parts !== undefined) handlers.onLinkOpened(member)
       },
       onLinkClosed: (member) => {

@@ -102,6 +102,8 @@ export interface Network {
   takeRejections(): string[]
   /** Resolves when somebody is linked, or nobody has answered. A reachable duplicate has been reported by then. */
   joinAttempted(): Promise<void>
+  /** The members behind the join addresses, if all have answered while the node was joining. */
+  joinTargets(): readonly MemberId[] | undefined
   /** Reports the addresses that a lone agent cannot join, and the agents that it refuses. */
   conditions(): readonly Condition[]
   /** Whether a process holds the member's port. Never rejects. */
@@ -146,6 +148,10 @@ export interface NetworkHandlers {
   nodeOf?(member: MemberId): KnownNode | undefined
   /** All nodes of which `nodeOf` knows, this one too. */
   nodes?(): readonly KnownNode[]
+  /** Whether this node is joining (placement/state/joining.ts). */
+  isJoining?(): boolean
+  /** `Network.joinTargets` has a result. */
+  onJoinTargets?(): void
   /** The multiaddrs of the members that were stopped cleanly. Nobody is expected to answer there. */
   stoppedAddresses?(): readonly string[]
 }

@@ -15,6 +15,7 @@ import { type Handover, parseHandover } from '../../cluster/identity/handover.ts
 import { JoinFailure, joinProblem } from '../../cluster/network/join/problem.ts'
 import { type HostPort, listenedOn } from '../../cluster/network/wire/address.ts'
 import { Refusal } from '../../cluster/network/wire/refusal.ts'
+import { sampled } from '../../cluster/network/wire/resolve.ts'
 import { backOffMs, timing } from '../../cluster/network/wire/timing.ts'
 import { askForKey, type Newcomer } from './ask.ts'
 import { findAgents, type Seeker } from './find.ts'
@@ -71,7 +72,10 @@ async function askAll(
   newcomer: Newcomer,
   report: (at: string, error: unknown) => void,
 ): Promise<Handover | undefined> {
-  const found = await findAgents(given, seeker()).catch((error) => void report(given, error))
+  const found = await findAgents(given, seeker()).then(
+    sampled,
+    (error) => void report(given, error),
+  )
   for (const agent of listenedOn(found ?? [])) {
     const at = given.includes(agent.host) ? given : `${given} at ${agent.host}`
     try {

@@ -5,7 +5,7 @@
 
 import { JoinFailure } from '../../cluster/network/join/problem.ts'
 import { parseHostPort, toMultiaddr } from '../../cluster/network/wire/address.ts'
-import { addressesMax, resolveAll, shuffled } from '../../cluster/network/wire/resolve.ts'
+import { resolveAll } from '../../cluster/network/wire/resolve.ts'
 import { type CloudName, cloudNames, loadCloud } from '../cloud/cloud.ts'
 
 /** A seeker is an agent that looks for others. */
@@ -27,7 +27,7 @@ export function searchOf(entry: string): Search | undefined {
   return (cloud === 'aws' ? /^[^=]+=./ : /./).test(tag) ? { cloud, tag } : undefined
 }
 
-/** Resolves with one to eight multiaddrs, in random order. Rejects with an error that `joinProblem` explains. */
+/** Resolves with at least one multiaddr. Rejects with an error that `joinProblem` explains. */
 export async function findAgents(entry: string, seeker: Seeker): Promise<string[]> {
   const search = searchOf(entry)
   if (search === undefined) return await resolveAll(entry)
@@ -35,7 +35,7 @@ export async function findAgents(entry: string, seeker: Seeker): Promise<string[
     search === 'lan'
       ? await (await import('./lan.ts')).findOnLan(seeker)
       : await findInCloud(search, seeker)
-  return shuffled(found).slice(0, addressesMax).map(toMultiaddr)
+  return found.map(toMultiaddr)
 }
 
 /** A cloud lists 200 machines on a page, so this reads 10,000. */

@@ -117,7 +117,10 @@ function refusalWhileCatchingUp(
     hasVolumesOf('slot', spec) || sharedVolumes(spec).length > 0 || stablePortNames(spec).length > 0
   if (!hasState || !own.mayLackRecordsOf(job, now) || own.volumes.holds(spec, slot))
     return undefined
-  return { code: 'node-starting', message: 'the node is still catching up with the cluster' }
+  return {
+    code: 'node-starting',
+    message: 'the node is still catching up with the cluster; if its nodes are lost, forget them',
+  }
 }
 
 /** Returns why this member takes no slot of any job now. */

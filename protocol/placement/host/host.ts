@@ -20,11 +20,10 @@ import { type Resources, subtract } from '../../records/job/resources.ts'
 import { kinds } from '../../records/kinds.ts'
 import type { NodeBody } from '../../records/node.ts'
 import { missingDocument } from '../job/documents.ts'
-import { bornAt, type Job } from '../job/job.ts'
 import { securityViolation } from '../job/security-level.ts'
 import { refusalOfNeighbours } from '../neighbours/host-rules.ts'
 import type { Availability } from '../state/availability.ts'
-import { isAlone, type PlacementContext } from '../state/context.ts'
+import type { PlacementContext } from '../state/context.ts'
 import type { Inventory, InventoryChange } from '../state/inventory.ts'
 import type { BeginResponse, PlaceRequest, PlaceResponse, StopRequest } from '../state/message.ts'
 import type { Placed } from '../state/placed.ts'
@@ -35,6 +34,7 @@ import { LostRecords } from './lost-records.ts'
 import { Orphans } from './orphans.ts'
 import { OwnAllocations, type OwnAllocationsInit } from './own-allocations.ts'
 import { type Claimed, OwnAvailability } from './own-availability.ts'
+import { PartialJobs } from './partial-jobs.ts'
 import { isOutdated, PlaceRequests } from './place-requests.ts'
 
 export interface HostInit
@@ -66,12 +66,11 @@ export class Host {
   readonly #availability: OwnAvailability
   readonly #orphans: Orphans
   readonly #lost: LostRecords
+  readonly #partialJobs: PartialJobs
   /** `work` for what a step had no time for, and `storage` while the disk refuses writes. */
   readonly #deadlines = new Deadlines()
   #node: NodeBody
   #phase: Phase = 'new'
-  /** In steady time, because `now` leaps where the clock was far behind. */
-  #startedAt: Millis = Infinity
   /** By when all tasks have to stop, because the agent is about to end. Undefined while it stays. */
   #leavesAt: Millis | undefined
   /** How many allocations and jobs this step may still look at. */
@@ -105,11 +104,12 @@ export class Host {
       isRecorded: (id) => ended.has(id),
     })
     this.#lost = new LostRecords(this.#orphans)
+    this.#partialJobs = new PartialJobs(context)
   }
 
   start(now: Millis): void {
     this.#phase = 'observing'
-    this.#startedAt = this.#context.steadyTime(now)
+    this.#partialJobs.start(now)
     this.allocations.restoreVolumes(now)
     for (const placed of this.#inventory.allocationsOn(this.#context.self))
       this.#restore(placed, now)
@@ -174,6 +174,7 @@ export class Host {
     for (const id of change.jobs) {
       const before = change.before.jobs.get(id)
       if (before !== undefined) this.allocations.claims.waves.onJobChanged(before, now)
+      else this.#partialJobs.onLearned(id)
       this.#jobs.onJobChanged(id)
       this.allocations.touchJob(id)
       this.allocations.volumes.review(id, now, out)
@@ -303,14 +304,6 @@ export class Host {
     return this.allocations.hasWork || this.#jobs.hasWork
   }
 
-  /** A job that came after this node needs one comparison, or none if the node may have founded the cluster. */
-  #mayLackRecordsOf(job: Job, now: Millis): boolean {
-    if (isAlone(this.#context) || (this.#context.hasCaughtUp?.(now) ?? true)) return false
-    const jobAgeMs = now - this.#context.toNow(bornAt(job))
-    if (this.#node.joins && this.#context.disk?.().disk === 'unconfirmed') return true
-    return jobAgeMs > this.#context.steadyTime(now) - this.#startedAt
-  }
-
   ownState(): OwnState {
     const { self } = this.#context
     const { roster, volumes, addresses } = this.allocations
@@ -321,7 +314,7 @@ export class Host {
       isDraining: this.#inventory.isDraining(self),
       isCordoned: this.#inventory.isCordoned(self),
       isSettled: this.#phase === 'working' && this.#orphans.isEmpty,
-      mayLackRecordsOf: (job, now) => this.#mayLackRecordsOf(job, now),
+      mayLackRecordsOf: (job, now) => this.#partialJobs.has(job, now),
       canPersist: this.#context.canPersist(),
       lacksRoomFor: (kind) => this.#context.lacksRoomFor?.(kind) ?? false,
       free: subtract(this.#node.capacity, this.#availability.withClaims(volumes.committed)),

@@ -80,6 +80,12 @@ export interface PlacementContext {
     readonly wasRolledBack: boolean
     readonly followsUncheckedLife: boolean
   }
+  /** See joining.ts. Left out, this node is established. */
+  readonly joining?: {
+    readonly isActive: boolean
+    awaits(member: MemberId): boolean
+    awaitsAny(): boolean
+  }
   /** Whether the replica has what the others wrote before this life. Left out, it has. */
   hasCaughtUp?(now: Millis): boolean
   /** Left out, this node has all records. */

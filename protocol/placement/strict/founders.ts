@@ -6,7 +6,7 @@
  * joined during a network partition, or have come back after a clean shutdown. In both cases the other side does not
  * count it, and could have a quorum of its own.
  *
- * A member that was told to join others and has never met one is no quorum either. Its cluster may have a list already.
+ * A joining member (placement/state/joining.ts) proposes no list, because its cluster may have one already.
  */
 import type { Config } from '../../base/config.ts'
 import { compareText, type MemberId } from '../../base/id.ts'
@@ -27,8 +27,6 @@ export class Founders {
   readonly #init: FoundersInit
   /** Members that this one knows only from its journal. */
   readonly #unseen = new SparseSet<MemberId>()
-  /** The membership forgets a member a day after it has gone. */
-  #hasKnownOthers = false
 
   constructor(init: FoundersInit) {
     this.#init = init
@@ -46,17 +44,7 @@ export class Founders {
 
   /** The members of the journal come as changes without a previous state, and a suspicion shows no life either. */
   onStateChanged(member: MemberId, state: MemberState, previous: MemberState | null): void {
-    if (member !== this.#init.context.self) this.#hasKnownOthers = true
     if (state === 'alive' && previous !== null && previous !== 'suspect') this.onHeard(member)
-  }
-
-  /** Whether this member was told to join others, and knows of none. Records do not count: they can come first. */
-  get awaitsCluster(): boolean {
-    const { context, inventory } = this.#init
-    if (!inventory.node(context.self)?.joins || this.#hasKnownOthers) return false
-    return [...context.known()].every(
-      (member) => member === context.self || context.stateOf(member) === undefined,
-    )
   }
 
   /** False while a candidate that is alive runs a release that does not vote. */

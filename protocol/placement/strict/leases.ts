@@ -17,6 +17,7 @@ import { kinds } from '../../records/kinds.ts'
 import type { LeaseVoters } from '../../records/voters.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Inventory } from '../state/inventory.ts'
+import { joiningAdvice } from '../state/joining.ts'
 import type { BeginResponse } from '../state/message.ts'
 import type { Answers } from './answers.ts'
 import {
@@ -30,7 +31,6 @@ import {
   predatesConversion,
   waitsForMember,
 } from './conversion.ts'
-import type { Founders } from './founders.ts'
 import type { OldDisk } from './old-disk.ts'
 import type { Promises } from './promises.ts'
 import type { VoterList, Voters } from './voters.ts'
@@ -40,7 +40,6 @@ export interface LeasesInit {
   readonly context: PlacementContext
   readonly inventory: Pick<Inventory, 'node' | 'nodeIds' | 'job' | 'allocationsOf'>
   readonly voters: Voters
-  readonly founders: Pick<Founders, 'awaitsCluster'>
   readonly oldDisk: Pick<OldDisk, 'doubt'>
   readonly answers: Answers
   readonly promises: Promises
@@ -297,12 +296,11 @@ export class Leases {
   }
 
   #missing(body: AllocationBody, asked: Asked, voters: readonly MemberId[], now: Millis): string {
-    const { config, context, inventory, founders, answers, promises } = this.#init
+    const { config, context, inventory, answers, promises } = this.#init
     const rival = promises.rivalOf(body, now)?.member
     if (rival !== undefined)
       return `${inventory.node(rival)?.name ?? rival} may still be running the instance`
-    if (voters.length === 0 && founders.awaitsCluster)
-      return 'waiting for the node to reach another node; to run alone, start the agent without --join'
+    if (voters.length === 0 && context.joining?.isActive) return joiningAdvice
     if (voters.length === 0) return `waiting for the first election of voters; ${forgetHint}`
     const own = voters.includes(context.self) ? 1 : 0
     const others = answers.count(voters, now - config.leaseMs)

@@ -66,7 +66,6 @@ export class StrictSlots {
     this.leases = new Leases({
       ...init,
       voters,
-      founders,
       oldDisk,
       answers: this.#answers,
       promises: this.promises,

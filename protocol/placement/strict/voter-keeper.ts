@@ -284,7 +284,7 @@ export class VoterKeeper {
   #firstList(base: VoterList | undefined, now: Millis): Change | undefined {
     const { context, founders, isNeeded } = this.#init
     if (!isNeeded() && !this.#isTimeToElect(now)) return undefined
-    if (founders.awaitsCluster) return undefined
+    if (context.joining?.isActive) return undefined
     if (this.#needsRecovery(base)) return this.#recovery(base, now)
     const told = [...this.#toldAbsent.values()]
       .flat()

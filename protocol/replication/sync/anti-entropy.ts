@@ -18,6 +18,7 @@ import { limits } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import { SparseMap } from '../../base/sparse.ts'
 import type { EffectSink } from '../../contract/effect.ts'
+import { kinds } from '../../records/kinds.ts'
 import type { SyncAnswer, SyncAsk, SyncRoot } from '../message.ts'
 import type { RecordApplier } from '../record-applier.ts'
 import { packNames, unpackNames } from '../store/packed-hashes.ts'
@@ -49,6 +50,7 @@ export interface AntiEntropyInit {
   readonly isNeighbour: (member: MemberId) => boolean
   /** See `GossipQueue.isStorm`. */
   readonly isStorm: (now: Millis) => boolean
+  readonly isJoining: () => boolean
   /** Is called whenever `hasCompared` is confirmed. */
   readonly onCompared: (now: Millis) => void
 }
@@ -58,6 +60,8 @@ export class AntiEntropy {
   readonly catchUp: CatchUp
   /** In this life it has held the same as a neighbour, or has completed a comparison with one. */
   hasCompared = false
+  /** The same with an established node, while this one was joining (placement/state/joining.ts). */
+  hasJoined = false
   readonly #init: AntiEntropyInit
   readonly #map: RecordMap
   readonly #config: Config
@@ -101,7 +105,7 @@ export class AntiEntropy {
 
   /** Whether a root that differs says nothing, because new records are always under way. */
   #expectsDifferences(now: Millis): boolean {
-    return this.hasCompared && this.#init.isStorm(now)
+    return this.hasCompared && !this.#init.isJoining() && this.#init.isStorm(now)
   }
 
   /** Compares nothing while the time is in doubt, because the root hash depends on it. */
@@ -241,6 +245,7 @@ export class AntiEntropy {
     const keys = this.#peers.learnedSinceEqual(member)
     const recent = keys && describeEntries(this.#map, keys)
     const session = new Session(this.#map, recent)
+    session.endsJoining = this.#canEndJoining(member)
     this.#sessions.set(member, session)
     this.#deadlines.clear(`start/${member}`)
     this.#ask(member, session, now, out)
@@ -271,6 +276,7 @@ export class AntiEntropy {
 
   #finish(member: MemberId, session: Session, now: Millis): void {
     this.#noteCompared(member, now)
+    this.hasJoined ||= session.endsJoining
     const isEqual = this.#peers.isEqual(member)
     if (session.isUseful) this.#pace.onRepaired(now)
     if (!isEqual && !session.isUseful) this.#quietUntil = now + this.#config.antiEntropyIntervalMs
@@ -293,8 +299,15 @@ export class AntiEntropy {
 
   #noteEqual(member: MemberId, now: Millis): void {
     this.#noteCompared(member, now)
+    this.hasJoined ||= this.#canEndJoining(member)
     this.#peers.noteEqual(member, now)
     this.#deadlines.clear(`start/${member}`)
+  }
+
+  #canEndJoining(member: MemberId): boolean {
+    if (!this.#init.isJoining()) return false
+    const node = kinds.node.read(this.#map.get(kinds.node.key(member))?.versions[0]?.body ?? null)
+    return node !== undefined && !node.isJoining
   }
 
   #noteCompared(member: MemberId, now: Millis): void {

@@ -23,6 +23,15 @@ const arrivals = {
   'two new nodes, and one restarts': { late: ['e', 'f'], restarts: true },
   'two new nodes, for minutes': { late: ['e', 'f'], slowMs: 150 * second },
   'two nodes that were off': { late: ['e', 'f'], wereOff: true },
+  'a new node in a network partition': { partitionMs: 600 * second },
+  'a new node that restarts in a network partition': { partitionMs: 600 * second, restarts: true },
+  'a new node whose peers shut down': { othersLeave: true, partitionMs: 300 * second },
+  'two new nodes in a network partition': { late: ['e', 'f'], partitionMs: 600 * second },
+  'more new nodes than old ones, in a network partition': {
+    late: ['e', 'f', 'g', 'h', 'i'],
+    partitionMs: 300 * second,
+  },
+  'a node that was off, in a network partition': { wereOff: true, partitionMs: 600 * second },
 }
 
 /** Runs the job, and powers its node off. Then the `late` nodes arrive, and get no old records until `release`. */
@@ -60,27 +69,37 @@ function arriveSlowly(job, arrival) {
   agents.powerOff(holder)
   agents.advance(20 * second)
 
-  isSlow = true
-  if (arrival.meetFirst) agents.network.partition(late, members)
-  startLate()
-  if (arrival.meetFirst) {
-    agents.advance(3 * second)
+  const connect = () => {
     for (const member of late) {
       for (const old of members) agents.network.heal(member, old)
       agents.network.dial(member, other)
     }
   }
+  isSlow = true
+  if (arrival.meetFirst) agents.network.partition(late, members)
+  startLate()
+  if (arrival.meetFirst) {
+    agents.advance(3 * second)
+    connect()
+  }
   agents.advance(2 * second)
   // The job now reaches the late nodes by gossip, without the records of its slot.
   agents.submit(other, { ...job, labels: { edited: 'yes' } })
   agents.advance(second / 2)
+  const leavers = arrival.othersLeave ? members.filter((member) => member !== holder) : []
+  for (const member of leavers) agents.tell(member, { type: 'leave-requested', keepTasks: false })
+  if (leavers.length > 0) agents.advance(10 * second)
+  for (const member of leavers) agents.powerOff(member)
+  if (arrival.partitionMs) agents.network.partition(late, members)
   if (arrival.restarts) {
     agents.kill('f')
     agents.advance(second / 2)
     agents.start('f')
   }
-  agents.advance(slowMs)
+  agents.advance(arrival.partitionMs ?? slowMs)
   const release = () => {
+    for (const member of leavers) agents.start(member)
+    if (arrival.partitionMs) connect()
     isSlow = false
     agents.advance(60 * second)
   }
@@ -111,6 +130,22 @@ for (const [title, arrival] of Object.entries(arrivals)) {
 catchingUp('a slot without a volume or a stable port does not wait', () => {
   const { agents } = arriveSlowly({ id, tasks: withVolume.tasks }, {})
   assert.equal(places(agents), ['0@f'])
+})
+
+catchingUp('a new node that is left alone starts the slot once the others are forgotten', () => {
+  const { agents } = arriveSlowly(withVolume, { partitionMs: 60 * second })
+  assert.equal(places(agents), [])
+  for (const member of members) agents.ask('f', { type: 'forget-node', member, copies: null })
+  agents.advance(60 * second)
+  assert.equal(places(agents), ['0@f'])
+})
+
+catchingUp('a new node that is left alone starts a new job, but not an edited one', () => {
+  const { agents } = arriveSlowly(withVolume, { partitionMs: 60 * second })
+  agents.submit('f', { ...withVolume, labels: { edited: 'again' } })
+  agents.submit('f', { ...withVolume, id: 'new' })
+  agents.advance(60 * second)
+  assert.equal(agents.tasks(), ['new.0@f'])
 })
 
 catchingUp.run()

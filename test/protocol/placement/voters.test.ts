@@ -499,15 +499,4 @@ voters('a new node that has records of its cluster but knows no member chooses n
   assert.equal(votersAt(agents, 'd'), [])
 })
 
-voters('nodes that were all told to join each other choose a list when they meet', () => {
-  const agents = new Agents({})
-  for (const member of 'ab') agents.joining.add(member)
-  agents.start('a')
-  agents.submit('a', singleton)
-  agents.advance(20 * second)
-  agents.start('b')
-  agents.advance(5 * second)
-  assert.is(agents.tasks().length, 1)
-})
-
 voters.run()

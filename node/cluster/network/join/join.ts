@@ -6,8 +6,8 @@
 import type { MemberId } from '../../../../protocol/base/id.ts'
 import { Controller, type Result } from '../../../base/controller/controller.ts'
 import { dialable, toDial } from '../wire/address.ts'
-import { Refusal } from '../wire/refusal.ts'
-import { resolveAll, shuffled } from '../wire/resolve.ts'
+import { isOurselves } from '../wire/refusal.ts'
+import { sampled, shuffled } from '../wire/resolve.ts'
 import { backOffMs, timing } from '../wire/timing.ts'
 import { type JoinProblem, joinProblem } from './problem.ts'
 import type { JoinReport } from './report.ts'
@@ -28,8 +28,8 @@ export interface JoinInit {
   readonly present: () => readonly MemberId[]
   /** The operator's addresses. If one cannot be joined, the operator is told. */
   readonly given: readonly string[]
-  /** Turns an address into multiaddrs. By default only the DNS is asked. */
-  readonly find?: ((address: string) => Promise<string[]>) | undefined
+  /** Turns an address into multiaddrs. */
+  readonly find: (address: string) => Promise<string[]>
   /** Addresses at which other members were when this agent last ran. */
   readonly remembered: readonly string[]
   /**
@@ -134,7 +134,7 @@ export class JoinLoop {
   async #dialAny(address: string): Promise<{ targets: string[]; error?: unknown }> {
     let targets: string[] = []
     try {
-      targets = await (this.#init.find ?? resolveAll)(address)
+      targets = sampled(await this.#init.find(address))
       await Promise.any(this.#dialUnknown(address, targets))
       return { targets }
     } catch (error) {
@@ -174,8 +174,4 @@ export class JoinLoop {
     if (!this.controller.isStopped && given.includes(address))
       report.onFailed(address, problem, { isAlone: links.count === 0, since, targets })
   }
-}
-
-function isOurselves(error: unknown): boolean {
-  return error instanceof Refusal && error.stranger === 'ourselves'
 }

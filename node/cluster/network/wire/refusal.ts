@@ -47,3 +47,7 @@ export function strangerOf(greeting: Uint8Array): Stranger {
   if (text.startsWith('HTTP/')) return 'http'
   return text.startsWith('SSH-') ? 'ssh' : 'no-agent'
 }
+
+export function isOurselves(error: unknown): boolean {
+  return error instanceof Refusal && error.stranger === 'ourselves'
+}
