@@ -7,6 +7,7 @@ import type { MemberId, Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { ClockReading } from './majority-time.ts'
+import type { ClockMessage } from './message.ts'
 
 interface PeerClock {
   /** How far it is ahead of our `now`. */
@@ -17,6 +18,8 @@ interface PeerClock {
   differsSince: Millis | undefined
   /** When we last told it for how long we have kept ours. */
   toldAt: Millis | undefined
+  /** See `ClockMessage`. */
+  isBinding: boolean
 }
 
 /** A member of an older version does not answer the question for its age. After this it counts as the older one. */
@@ -71,9 +74,15 @@ export class PeerClocks {
   }
 
   /** The member has kept its time for so long. */
-  noteAge(member: MemberId, ageMs: Millis, now: Millis): void {
+  noteAge(member: MemberId, { ageMs, isBinding }: ClockMessage, now: Millis): void {
     const clock = this.#clocks.get(member)
-    if (clock !== undefined) clock.since = now - ageMs
+    if (clock === undefined) return
+    clock.since = now - ageMs
+    clock.isBinding = isBinding === true
+  }
+
+  isBinding(member: MemberId): boolean {
+    return this.#clocks.get(member)?.isBinding === true
   }
 
   /** The clocks of the members that are present. Those of all others are forgotten. */
@@ -97,7 +106,7 @@ export class PeerClocks {
   }
 }
 
-const justHeard = { since: undefined, differsSince: undefined, toldAt: undefined }
+const justHeard = { since: undefined, differsSince: undefined, toldAt: undefined, isBinding: false }
 
 function ageOf({ since, differsSince }: PeerClock, now: Millis): Millis | undefined {
   if (since !== undefined) return now - since

@@ -163,7 +163,9 @@ export class AntiEntropy {
 
   onAnswer(from: MemberId, answer: SyncAnswer, now: Millis, out: EffectSink): void {
     const session = this.#sessions.get(from)
-    const { joined, handBack } = this.#init.applier.receive(from, answer.records ?? [], now)
+    const { applier } = this.#init
+    const { joined, handBack, isComplete } = applier.receive(from, answer.records ?? [], now)
+    if (session !== undefined && !isComplete) session.endsJoining = false
     if (session?.ask?.id !== answer.id) return this.failures.noteLateAnswer()
     session.handOverToo(handBack)
     this.#noteUse(session, joined, now)

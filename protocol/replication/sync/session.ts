@@ -33,7 +33,7 @@ export class Session {
   attempts = 0
   /** Whether it has moved a record that gossip should have brought before. */
   isUseful = false
-  /** The other side was established before the first question, so the comparison can end our joining. */
+  /** The other side was established before the first question, and we have refused none of its records. */
   endsJoining = false
 
   /** `recent`: the entries that we learned since the two last had the same root, or undefined if that is not known. */
