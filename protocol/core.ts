@@ -37,7 +37,7 @@ export interface Core {
   /** When to step with a tick at the latest. */
   deadline(): Millis | undefined
   view(): ClusterView
-  /** Whether it has compared its records with another member since it started. */
+  /** Whether it has compared its records with another member since it started, and awaits no established one. */
   hasCompared(): boolean
 }
 
@@ -152,7 +152,7 @@ export class MemberCore implements Core {
   }
 
   hasCompared(): boolean {
-    return this.parts.replica.antiEntropy.hasCompared
+    return this.parts.replica.antiEntropy.hasCompared && !this.parts.joining.awaitsAny()
   }
 
   #settle(now: Millis, out: Effect[]): void {

@@ -3270,6 +3270,7 @@ export interface Schemas {
       needed: number
       failureTolerance: number
       waitsFor?: ReadonlyArray<string>
+      joining?: boolean
     }
     digest: string
     apartMs: number | null
@@ -4107,6 +4108,7 @@ export interface Schemas {
       needed: number
       failureTolerance: number
       waitsFor?: ReadonlyArray<string>
+      joining?: boolean
     }
   }
   Checkup: {

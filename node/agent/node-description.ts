@@ -116,8 +116,8 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     forwards: true,
     holdsShards: true,
     dialsRelays: true,
-    // The first machine of a cluster has `lan` too, so that it answers.
-    ...(settings.join.some((entry) => entry !== 'lan') && { joins: true }),
+    // The first machine of a cluster has `lan` too, so that it answers. It has no join token.
+    ...(settings.join.some((entry) => entry !== 'lan' || settings.joinToken) && { joins: true }),
     ...(offer.joinTargets && { joinTargets: offer.joinTargets }),
     host,
     ...(bind !== host && { bindHost: bind }),

@@ -83,4 +83,5 @@ export const quorumSchema = object({
   failureTolerance: whole,
   /** Only after a lost quorum was forgotten: the nodes whose votes are missing to replace it. */
   waitsFor: optional(list(anyText, 100)),
+  joining: optional(boolean()),
 })

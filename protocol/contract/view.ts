@@ -457,4 +457,6 @@ export interface QuorumView {
   readonly failureTolerance: number
   /** Only after a lost quorum was forgotten: the names of up to 100 nodes whose votes are missing to replace it. */
   readonly waitsFor?: string[]
+  /** Only while this node is new, and has reached neither its cluster nor all its join addresses. */
+  readonly joining?: boolean
 }

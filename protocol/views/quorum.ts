@@ -32,6 +32,7 @@ export function viewQuorum({ membership, placement, joining }: Sources): QuorumV
     needed,
     failureTolerance: Math.max(0, reached - needed),
     ...(waitsFor.length > 0 && { waitsFor }),
+    ...(joining.isActive && { joining: true }),
   }
 }
 

@@ -3,6 +3,7 @@ import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { type LocalAgent, LocalCluster, until } from '../../scripts/cluster/cluster.ts'
 import { freePorts } from '../../scripts/cluster/ports.ts'
+import { said } from '../../scripts/testbed/client/command-line.ts'
 
 const newCluster = suite('e2e/new-cluster')
 const patienceMs = 120_000
@@ -23,6 +24,7 @@ const accepts = (agent: LocalAgent, value: string) =>
   )
 
 async function assertNoQuorum(agent: LocalAgent): Promise<void> {
+  assert.match(await said(agent, 'status'), 'waits for a join address')
   const response = await agent.request('GET', path)
   assert.is(response.status, 503)
   assert.match(await response.text(), /no-quorum.*join addresses|join addresses.*no-quorum/)
@@ -50,12 +52,16 @@ newCluster('agents with one list of join addresses start a cluster when all are 
   const join = ports.map((port) => `localhost:${port}`)
   const add = (index: number) => cluster.addWith({ join, peerPort: ports[index]! })
   const first = await add(0)
-  await add(1)
+  const lost = await add(1)
   await cluster.whole()
   await assertNoQuorum(first)
+  // A reinstalled machine answers at the same address with another identity.
+  await lost.kill()
+  await add(1)
   await add(2)
   await cluster.whole()
-  for (const agent of cluster.agents) await accepts(agent, agent.name)
+  await said(first, `nodes forget ${lost.name} --yes`)
+  for (const agent of cluster.running) await accepts(agent, agent.name)
 })
 
 newCluster.run()

@@ -354,7 +354,6 @@ class Libp2pNetwork implements Network {
 
   #build(node: Node): Parts {
     const counters = this.#counters
-    const { join, find = resolveAll, remembered = [], former = [] } = this.#init
     const handlers = this.#whileRunning(this.#init.handlers)
     guardDht(node.services.dht, this.#peers, counters)
     this.#routing.install(node)
@@ -384,10 +383,6 @@ class Libp2pNetwork implements Network {
       isRunning: (addresses) => isRunning(addresses, this.#init.listen),
       onRelaysChanged: () => this.#keepLinks(),
     })
-    const present = (): MemberId[] => [
-      ...links.members(),
-      ...(handlers.nodes?.() ?? []).flatMap(({ id, isAlive }) => (isAlive ? id : [])),
-    ]
     const lasting = [this.#protocols.http, ...Object.values(circuitProtocols)]
     return {
       node,
@@ -401,25 +396,29 @@ class Libp2pNetwork implements Network {
         onGossip: (bytes) => handlers.onGossip(bytes),
       }),
       index: new ServiceIndex(node, counters),
-      join: new JoinLoop({
-        links,
-        given: join,
-        find,
-        remembered,
-        former,
-        present,
-        report: this.#joins,
-      }),
+      ...this.#buildJoining(links),
+      peerAddresses: peerAddresses(node, (member) => handlers.addressesOf(member)),
+      sweep: new Sweep({ node, links, lasting, counters, onSwept: (now) => relaying.look(now) }),
+    }
+  }
+
+  #buildJoining(links: Links): Pick<Parts, 'join' | 'joinTargets'> {
+    const { join: given, find = resolveAll, remembered = [], former = [], handlers } = this.#init
+    const present = (): MemberId[] => [
+      ...links.members(),
+      ...(handlers.nodes?.() ?? []).flatMap(({ id, isAlive }) => (isAlive ? id : [])),
+    ]
+    return {
+      join: new JoinLoop({ links, given, find, remembered, former, present, report: this.#joins }),
       joinTargets: new JoinTargets({
         links,
-        given: join,
+        given,
         find,
+        present,
         own: () => this.addresses(),
         isJoining: () => handlers.isJoining?.() ?? false,
         onFound: () => handlers.onJoinTargets?.(),
       }),
-      peerAddresses: peerAddresses(node, (member) => handlers.addressesOf(member)),
-      sweep: new Sweep({ node, links, lasting, counters, onSwept: (now) => relaying.look(now) }),
     }
   }
 

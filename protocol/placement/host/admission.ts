@@ -119,7 +119,7 @@ function refusalWhileCatchingUp(
     return undefined
   return {
     code: 'node-starting',
-    message: 'the node is still catching up with the cluster; if its nodes are lost, forget them',
+    message: 'the node is still catching up with the cluster',
   }
 }
 

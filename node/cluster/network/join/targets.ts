@@ -20,9 +20,13 @@ export interface JoinTargetsInit {
   readonly find: (entry: string) => Promise<string[]>
   /** The multiaddrs of this agent. */
   readonly own: () => readonly string[]
+  readonly present: () => readonly MemberId[]
   readonly isJoining: () => boolean
   readonly onFound: () => void
 }
+
+/** null stands for this agent, and undefined for no answer. */
+type Answer = MemberId | null | undefined
 
 /** Debian resolves the machine's own name to this address, whichever address the agent listens on. */
 const ownHostname = '/ip4/127.0.1.1/tcp/'
@@ -38,8 +42,8 @@ export class JoinTargets {
   /** The members behind all entries. Undefined until every entry has answered. */
   members: readonly MemberId[] | undefined
   readonly #init: JoinTargetsInit
-  /** By entry, who has answered at each multiaddr. null stands for this agent, and undefined for no answer. */
-  readonly #answers = new Map<string, Map<string, MemberId | null | undefined>>()
+  /** By entry, who has answered at each multiaddr. */
+  readonly #answers = new Map<string, Map<string, Answer>>()
   #rounds = 0
 
   constructor(init: JoinTargetsInit) {
@@ -48,23 +52,26 @@ export class JoinTargets {
 
   /** Most nodes complete their first comparison within this delay, and then need no search. */
   onLinkOpened(): void {
-    if (this.members !== undefined || !this.#init.isJoining()) return
+    if (!this.#init.isJoining()) return
     this.#rounds = 0
     this.controller.enqueue('', timing.joinMinMs)
   }
 
   async #round(): Promise<Result> {
     const { links, given, isJoining, onFound } = this.#init
-    if (this.members !== undefined || links.count === 0 || !isJoining()) return
+    if (links.count === 0 || !isJoining()) return
     let isComplete = true
     // `lan` names no machine that could be missing.
     for (const entry of given.filter((each) => each !== 'lan'))
       if (!(await this.#ask(entry))) isComplete = false
+    if (isComplete) {
+      const answers = [...this.#answers.values()].flatMap((each) => [...each.values()])
+      const members = new Set(answers.flatMap((member) => member ?? []))
+      this.members = [...members].sort().slice(0, joinTargetsMax)
+      onFound()
+    }
     const bounds = { minMs: timing.joinMinMs, maxMs: timing.joinMaxMs }
-    if (!isComplete) return { requeueAfterMs: backOffMs(this.#rounds++, bounds) }
-    const answers = [...this.#answers.values()].flatMap((each) => [...each.values()])
-    this.members = [...new Set(answers.flatMap((member) => member ?? []))].slice(0, joinTargetsMax)
-    onFound()
+    return { requeueAfterMs: backOffMs(this.#rounds++, bounds) }
   }
 
   /** Resolves with true if all IPv4 addresses of the entry have answered, or all its others. */
@@ -75,23 +82,25 @@ export class JoinTargets {
     // A silent address stays in the sample while the entry lists it, or retries would find a sample without it.
     const kept = found.filter((target) => earlier.has(target))
     const sample = [...new Set([...kept, ...shuffled(found)])].slice(0, addressesMax)
-    const answers = new Map(sample.map((target) => [target, earlier.get(target)]))
-    const isSilent = (target: string): boolean => answers.get(target) === undefined
-    await Promise.all(
-      sample.filter(isSilent).map(async (target) => answers.set(target, await this.#dial(target))),
+    const asked = sample.map(
+      async (target) => [target, await this.#whoIsAt(target, earlier.get(target))] as const,
     )
+    const answers = new Map(await Promise.all(asked))
+    const isSilent = (target: string): boolean => answers.get(target) === undefined
     this.#answers.set(entry, answers)
     const families = Map.groupBy(sample, (target) => target.startsWith('/ip4/'))
     return [...families.values()].some((targets) => !targets.some(isSilent))
   }
 
-  async #dial(target: string): Promise<MemberId | null | undefined> {
+  /** If the member that answered earlier is gone, another machine may have its address now. */
+  async #whoIsAt(target: string, earlier: Answer): Promise<Answer> {
+    if (earlier === null || (earlier && this.#init.present().includes(earlier))) return earlier
     try {
       return await this.#init.links.dialAddress(target)
     } catch (error) {
       const isOwn = (own: string): boolean =>
         target === own || target === ownHostname + own.split('/')[4]
-      return isOurselves(error) || this.#init.own().some(isOwn) ? null : undefined
+      return isOurselves(error) || this.#init.own().some(isOwn) ? null : earlier
     }
   }
 }
