@@ -56,6 +56,8 @@ export class World {
       runtimes: ['process', 'docker'],
       nodeOf: (member) => ({
         ...(hasShards && { holdsShards: true }),
+        // The first machines begin as an established cluster. Only later ones go through the joining state.
+        ...(this.phase === 'set-up' && { joins: false }),
         ...this.machines.get(member)!.description,
       }),
       isLost: (from, to) => this.drawLoss() || this.oneWayCuts.has(`${from} ${to}`),
