@@ -25,7 +25,6 @@ import { ControllerSet } from '../base/controller/controller-set.ts'
 import type { AgentError } from '../base/errors.ts'
 import { collectWhenCalm } from '../base/garbage.ts'
 import { type Logger, logNotification } from '../base/logger.ts'
-import { within } from '../base/within.ts'
 import { Driver } from '../cluster/driver.ts'
 import { IdentityClaim } from '../cluster/identity/identity-claim.ts'
 import type { MachineAddresses } from '../cluster/machine/addresses.ts'
@@ -86,9 +85,6 @@ export interface AgentInit {
   /** Called after a bug, when the flight record is written. The process must end. */
   readonly onBug: (error: unknown, record: string) => void
 }
-
-/** An engine that hangs must not keep an agent from exiting. */
-const engineMs = 5000
 
 export class Agent {
   readonly self: MemberId
@@ -255,17 +251,7 @@ export class Agent {
     if (this.#keepsTasks || isUnusedCopy(this.#init.settings.data)) throw failure
     const tasks = found ?? (await this.#runtimes.open())
     this.#keepsTasks = !(await endLeftTasks(tasks, this.#directory.entries, this.#runtimes))
-    await this.#removeBridges()
     throw failure
-  }
-
-  async #removeBridges(): Promise<void> {
-    if (this.#keepsTasks || !this.#runtimes.kinds().includes('docker')) return
-    await within(
-      this.#runtimes.engine!.removeBridges([]).catch(() => undefined),
-      engineMs,
-      () => undefined,
-    )
   }
 
   /** Creates the core from the journal. The flight recorder gets the same input. */
@@ -349,7 +335,6 @@ export class Agent {
     await Promise.all([this.#stopServing(), this.#network.stop(), sleep(afterMs)])
     // A task that cannot be stopped keeps its firewall.
     if (!(await endTasks(this.view(), this.#runtimes))) this.#keepsTasks = true
-    await this.#removeBridges()
     await this.close()
   }
 

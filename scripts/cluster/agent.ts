@@ -100,9 +100,9 @@ export class LocalAgent {
     await ended
   }
 
-  /** SIGTERM, then SIGKILL after 20 s. */
-  async terminate(): Promise<void> {
-    const timer = setTimeout(() => this.child?.kill('SIGKILL'), 20_000)
+  /** SIGTERM, then SIGKILL if the agent has not exited in time. */
+  async terminate(killAfterMs = 20_000): Promise<void> {
+    const timer = setTimeout(() => this.child?.kill('SIGKILL'), killAfterMs)
     await this.#end('SIGTERM')
     clearTimeout(timer)
   }

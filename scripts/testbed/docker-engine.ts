@@ -1,5 +1,5 @@
 /** A Docker engine of the tests' own, on machines that can have one. */
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { requiredInCi } from './required-in-ci.ts'
@@ -14,6 +14,8 @@ export interface TestEngine {
   up(): void
   /** As a crash: containers go on. */
   kill(): void
+  /** Stops the engine's process, and returns a function that resumes it. */
+  freeze(): () => void
   down(): void
 }
 
@@ -43,6 +45,11 @@ export function startEngine(options: EngineOptions = {}): TestEngine {
     namespace,
     up: () => testbed('engine.sh', ['up', folder, ...(namespace ? [namespace] : [])], 60_000),
     kill: () => testbed('engine.sh', ['kill', folder], 60_000),
+    freeze() {
+      const pid = Number(readFileSync(join(folder, 'dockerd.pid'), 'utf8'))
+      process.kill(pid, 'SIGSTOP')
+      return () => void process.kill(pid, 'SIGCONT')
+    },
     down: () => testbed('engine.sh', ['down', folder], 60_000),
   }
   const onExit = (): void => engine.down()

@@ -55,7 +55,8 @@ export class MeshNode {
 
   async close(keepsTasks: boolean): Promise<void> {
     if (keepsTasks || !this.#mayHaveHostState()) return
-    await (await import('./teardown.ts')).removeHostState(this.#init.context.self)
+    const block = this.#planner?.serves ?? this.#stored?.serves
+    await (await import('./teardown.ts')).removeHostState(this.#init.context, block)
   }
 
   #mayHaveHostState(): boolean {

@@ -203,15 +203,13 @@ export class TaskNetworks {
     }
   }
 
-  /** Leaves everything in place while an instance needs it, or while the service proxy goes on without the agent. */
+  /** Without tasks, it ends the repairs, so that mesh/teardown.ts can remove everything. */
   async close(keepsTasks: boolean): Promise<void> {
     await this.#rules
       .add(async () => {
         this.#isClosed = true
         this.#workloads.close()
-        if (keepsTasks || this.#ownBlocks().length > 0) return
-        if (this.#setup !== undefined) await this.#removeAll()
-        for (const part of parts) await this.#set(part, undefined)
+        if (!keepsTasks) for (const part of parts) await this.#set(part, undefined)
       })
       .catch(() => undefined)
   }

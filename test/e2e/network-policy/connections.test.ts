@@ -476,13 +476,39 @@ policies('the networks of a Compose stack keep its services apart', async () => 
   ])
 })
 
-policies('agents that stop with their tasks leave nothing behind', async () => {
-  await Promise.all([1, 2].map((host) => bed.agent(host).terminate()))
-  for (const host of [1, 2]) {
-    const left = await bed.sh(bed.root(host), 'ip -br link; nft list tables; iptables -S')
-    assert.match(left, 'docker0')
-    assert.not.match(left, /stv|starling.tasks/)
-  }
-})
+const hostState = (host: number) =>
+  bed.sh(bed.root(host), 'ip -br link; nft list tables; iptables -S')
+
+async function stopAndCheck(host: number): Promise<void> {
+  const agent = bed.agent(host)
+  // The agent has its own limit, and exits with 1 if it misses that.
+  await agent.terminate(boundMs)
+  const left = await hostState(host)
+  const evidence = `${left}\n${agent.log().split('\n').slice(-10).join('\n')}`
+  assert.is(agent.child!.exitCode, 0, evidence)
+  assert.match(left, 'docker0')
+  assert.not.match(left, /stv|starling.tasks/, evidence)
+}
+
+policies(
+  'agents that stop with their tasks leave nothing behind, also with a busy engine',
+  async () => {
+    for (const id of ['shop/web', 'blog/far'])
+      await bed.send('DELETE', `/v1/jobs/${encodeURIComponent(id)}`)
+    await until(async () => (await bed.docker(0, 'ps', '-q')) === '', 'no container runs', boundMs)
+    const resume = bed.engines[0]!.freeze()
+    let stopping: Promise<unknown>
+    try {
+      const lacksEngine = () => bed.agent(1).log().includes('"runtimes":["process"]')
+      await until(lacksEngine, 'the agent has given up the engine', boundMs)
+      stopping = Promise.all([1, 2].map(stopAndCheck))
+      const isAtBridge = async () => !/starling.tasks/.test(await hostState(1))
+      await Promise.race([stopping, until(isAtBridge, 'only the bridge is left', boundMs)])
+    } finally {
+      resume()
+    }
+    await stopping
+  },
+)
 
 policies.run()
