@@ -58,7 +58,7 @@ export class Machine implements Agent, AgentMachine {
   readonly #simulator: Simulator
   readonly #random: Random
   readonly #performer: Performer
-  readonly #identity: MachineIdentity | undefined
+  #identity: MachineIdentity | undefined
   /** Undefined if steps take no time. */
   readonly #loop: AgentLoop | undefined
   #core: Core | undefined
@@ -196,6 +196,13 @@ export class Machine implements Agent, AgentMachine {
   get node(): NodeBody {
     if (this.#identity !== undefined) return this.#identity.node
     return simulatedNode(this)
+  }
+
+  /** Removes `--join` from the agent's flags. It takes effect at the next start. */
+  removeJoinFlag(): void {
+    if (this.#identity === undefined) return
+    const { joins: _, ...node } = this.#identity.node
+    this.#identity = { ...this.#identity, node }
   }
 
   get earlierStarts(): number {

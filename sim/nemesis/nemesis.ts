@@ -9,7 +9,7 @@ import type { Machine } from '../machine/machine.ts'
 import type { Topology } from '../network/topology.ts'
 import type { FaultName, FaultShape } from '../scenario/fault-shape.ts'
 import type { Simulator } from '../simulator/simulator.ts'
-import { restart, retryJoin, strike, type Undo } from './strike.ts'
+import { restart, restartWithoutJoin, retryJoin, strike, type Undo } from './strike.ts'
 import { machinesOf } from './target.ts'
 
 export interface Tally {
@@ -69,6 +69,7 @@ export class Nemesis {
     for (const undo of this.#standing) this.#end(undo)
     this.#isStopped = true
     for (const machine of this.#simulator.machines) restart(this.#simulator, machine, this.#random)
+    restartWithoutJoin(this.#simulator, this.#random)
     for (const machine of this.#simulator.machines) retryJoin(this.#simulator, machine)
   }
 

@@ -224,6 +224,27 @@ export function retryJoin(simulator: Simulator, machine: Machine): void {
     if (view.node(seed.id)?.body === undefined) simulator.links.dialler.join(machine, seed)
 }
 
+/**
+ * If all old nodes were destroyed before a new one reached them, the new nodes know nobody that they could forget.
+ * The operator follows their advice, and restarts one agent without `--join`.
+ */
+export function restartWithoutJoin(simulator: Simulator, random: Random): void {
+  const remaining = simulator.up()
+  const isStranded = (machine: Machine): boolean => {
+    if (!machine.node.joins) return false
+    const view = machine.core.view()
+    return view.nodeBriefs().every(({ id }) => {
+      const node = view.nodeBody(id)
+      return node === undefined || node.isJoining === true
+    })
+  }
+  const [first] = remaining
+  if (first === undefined || !remaining.every(isStranded)) return
+  first.killAgent()
+  first.removeJoinFlag()
+  restart(simulator, first, random)
+}
+
 function mark({ simulator }: Scene, machines: readonly Machine[], condition: Condition): void {
   for (const machine of machines)
     if (machine.isUp) simulator.metrics.mark(machine.index, condition, simulator.nowUs)
