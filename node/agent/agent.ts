@@ -76,7 +76,7 @@ import { Notifications } from './notifications.ts'
 import { OwnConditions } from './own-conditions.ts'
 import { Performer } from './perform.ts'
 import type { Providers } from './providers.ts'
-import { isApiOpen, type Settings } from './settings.ts'
+import { isApiOpen, joinsCluster, type Settings } from './settings.ts'
 
 export interface AgentInit {
   readonly settings: Settings
@@ -401,7 +401,7 @@ export class Agent {
       view: () => this.view(),
       hasCompared: () => this.#core!.hasCompared(),
       isClosing: () => this.#closing !== undefined,
-      joins: this.#init.settings.join.some((entry) => entry !== 'lan'),
+      joins: joinsCluster(this.#init.settings),
     })
     await this.#featureSet.ready()
     this.#isReady = true

@@ -35,7 +35,7 @@ import { upgradeFeature } from '../features/upgrade/feature.ts'
 import { variablesFeature } from '../features/variables/feature.ts'
 import { volumesFeature } from '../features/volumes/feature.ts'
 import type { Providers } from './providers.ts'
-import type { Settings } from './settings.ts'
+import { joinsCluster, type Settings } from './settings.ts'
 import { settingsRoute } from './settings-route.ts'
 import * as standalone from './standalone-features.ts'
 
@@ -70,7 +70,6 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
   const mesh = meshFeature(context, settings.listen.host, discovery.names, networkPolicy)
   const backup = backupFeature(context, artifacts, volumes, deletions, ranges)
   const paths = pathsFeature(context, mesh.paths)
-  const joins = settings.join.some((entry) => entry !== 'lan')
   return {
     metrics: metricsFeature(context),
     access: accessFeature(context, settings.oidc, settings.tls !== 'optional'),
@@ -87,7 +86,7 @@ export function createFeatures(context: Context, settings: Settings, { spot }: I
     pools: poolsFeature(context, settings.pools, deletions, artifacts),
     ranges,
     mesh,
-    meshFlag: meshFlagFeature(context, settings.mesh, joins, ranges.services),
+    meshFlag: meshFlagFeature(context, settings.mesh, joinsCluster(settings), ranges.services),
     hostState,
     networkPolicy,
     discovery,

@@ -15,7 +15,7 @@ import type { Seeker } from '../features/join/find.ts'
 import { isLoopback } from '../http/auth.ts'
 import { countsOf, labelsOf } from '../tasks/runtime/resources/offer.ts'
 import { cpuOf } from '../tasks/runtime/resources/settings.ts'
-import type { Settings } from './settings.ts'
+import { joinsCluster, type Settings } from './settings.ts'
 
 /** Describes this node as one that looks for the other agents of a cluster. */
 export function seekerOf({ listen }: Place, host: string, cluster: string): Seeker {
@@ -116,8 +116,7 @@ export function describeNode(settings: Settings, offer: Offer): NodeBody {
     forwards: true,
     holdsShards: true,
     dialsRelays: true,
-    // The first machine of a cluster has `lan` too, so that it answers. It has no join token.
-    ...(settings.join.some((entry) => entry !== 'lan' || settings.joinToken) && { joins: true }),
+    ...(joinsCluster(settings) && { joins: true }),
     ...(offer.joinTargets && { joinTargets: offer.joinTargets }),
     host,
     ...(bind !== host && { bindHost: bind }),

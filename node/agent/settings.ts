@@ -121,6 +121,11 @@ export function isApiOpen({ auth, api }: Settings): boolean {
   return auth === 'auto' && isLoopback(api.host)
 }
 
+/** The first machine of a cluster has `--join lan` too, so that it answers. It has no join token. */
+export function joinsCluster({ join, joinToken }: Settings): boolean {
+  return join.some((entry) => entry !== 'lan' || joinToken !== undefined)
+}
+
 const logLevels = ['error', 'warn', 'info', 'debug', 'trace'] as const
 export type LogLevel = (typeof logLevels)[number]
 

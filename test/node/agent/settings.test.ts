@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { suite } from 'uvu'
 import * as assert from 'uvu/assert'
 import { announced, reachable, reachableUrl } from '../../../node/agent/node-description.ts'
-import { readSettings } from '../../../node/agent/settings.ts'
+import { joinsCluster, readSettings } from '../../../node/agent/settings.ts'
 import { showSettings } from '../../../node/agent/settings-route.ts'
 import { AgentError } from '../../../node/base/errors.ts'
 import { MachineAddresses, type Place } from '../../../node/cluster/machine/addresses.ts'
@@ -285,6 +285,14 @@ settings('--mesh is a switch, and its values are checked', () => {
       complaintOf(() => readSettings(flags, {})),
       why,
     )
+})
+
+settings('an agent joins if it has an address, or `lan` with a join token', () => {
+  const joins = (join, joinToken) => joinsCluster({ join, joinToken })
+  assert.equal(
+    [joins([]), joins(['lan']), joins(['lan'], {}), joins(['lan', 'a:4601'])],
+    [false, false, true, true],
+  )
 })
 
 settings.run()
