@@ -119,7 +119,8 @@ function refusalWhileCatchingUp(
     return undefined
   return {
     code: 'node-starting',
-    message: 'the node is still catching up with the cluster',
+    message:
+      'the node is still catching up with the cluster; if nodes are lost, run `starling nodes forget`',
   }
 }
 
