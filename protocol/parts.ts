@@ -27,7 +27,6 @@ import type { PlacementContext } from './placement/state/context.ts'
 import {
   expectedMembers,
   hasLeft,
-  isGoneForGood,
   isMissing,
   mayReturn,
   needsClaim,
@@ -282,12 +281,6 @@ function createTimekeeper(
     machineAheadOf,
     expected,
     shutDown: () => nodes().filter((each) => hasLeft(facts, each) && mayReturn(facts, each)),
-    isJoining: (member) => parts().placement.inventory.node(member)?.isJoining === true,
-    missesVolumes: () =>
-      [...parts().replica.keys(kinds.volume.prefix)].some((key) => {
-        const [owner] = kinds.volume.idsOf(key)
-        return !isPresent(stateOf(owner)) && !isGoneForGood(facts, owner)
-      }),
   })
 }
 

@@ -108,7 +108,8 @@ export class Retirer {
     const { replica, placement } = this.#parts
     const { leaseMs, awayMs, lostGraceMs } = this.#config
     if (absentMs <= 3 * leaseMs + awayMs) return true
-    if (replica.keys(kinds.volume.key(member, '')).length > 0) return true
+    for (const kind of [kinds.volume, kinds.volumeStandIn])
+      if (replica.keys(kind.key(member, '')).length > 0) return true
     return placement.inventory.allocationsOn(member).some(({ body }) => {
       const spec = placement.inventory.job(body.job)?.spec
       if (spec === undefined) return false

@@ -1,8 +1,10 @@
 /** Commands about a volume. */
+import type { MemberId } from '../base/id.ts'
 import { idProblem } from '../records/job/job-id.ts'
 import { kinds } from '../records/kinds.ts'
 import { isStaged, jobOfOwner } from '../records/restore.ts'
 import { generationOf, isHandedOver, type VolumeBody } from '../records/volume.ts'
+import { recordOrStandIn } from '../records/volume-stand-in.ts'
 import {
   type CommandOf,
   type Facts,
@@ -34,13 +36,17 @@ export const volumeRules: Rules<'accept-volume' | 'delete-volume' | 'give-volume
 
 const atOnce = { stopsInstance: true }
 
+function volumeOf(facts: Facts, member: MemberId, id: string): VolumeBody | undefined {
+  return kinds.volume.read(recordOrStandIn((key) => facts.record(key), member, id)?.body ?? null)
+}
+
 /**
  * The node that has the volume removes it. If that node is gone, it does so when it comes back, and the slot need not
  * wait for that.
  */
 function remove(command: CommandOf<'delete-volume'>, facts: Facts): Outcome {
   const { member, volume, isForced, isDeferred = false, goesOn = false } = command
-  const held = kinds.volume.read(facts.record(kinds.volume.key(member, volume))?.body ?? null)
+  const held = volumeOf(facts, member, volume)
   const deletion = kinds.volumeDeletion.key(member, volume)
   const accepted = { created: false, id: volume, version: null }
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
@@ -132,7 +138,7 @@ function whyNotRecovered(
 }
 
 function accept({ member, volume }: CommandOf<'accept-volume'>, facts: Facts): Outcome {
-  const held = kinds.volume.read(facts.record(kinds.volume.key(member, volume))?.body ?? null)
+  const held = volumeOf(facts, member, volume)
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
   const why = whyNotAccepted(held, facts.isPresent(member))
   if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }
@@ -149,7 +155,7 @@ function whyNotAccepted(held: VolumeBody, isNodeHere: boolean): string | undefin
 
 /** Its member does it, unless an instance has taken the volume meanwhile (placement/volumes/own-volumes.ts). */
 function give({ member, volume, job }: CommandOf<'give-volume'>, facts: Facts): Outcome {
-  const held = kinds.volume.read(facts.record(kinds.volume.key(member, volume))?.body ?? null)
+  const held = volumeOf(facts, member, volume)
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
   const wrongId = idProblem(job)
   if (wrongId !== undefined) return { problem: refusal('invalid', wrongId) }
@@ -190,8 +196,7 @@ function whyNotGiven(held: VolumeBody, isNodeHere: boolean): string | undefined 
 
 /** Its member does it, once the slot can begin on the other node (placement/volumes/moves.ts). */
 function move({ member, volume, to }: CommandOf<'move-volume'>, facts: Facts): Outcome {
-  const key = kinds.volume.key(member, volume)
-  const held = kinds.volume.read(facts.record(key)?.body ?? null)
+  const held = volumeOf(facts, member, volume)
   if (held === undefined) return { problem: refusal('not-found', `no volume ${volume}`) }
   const why = whyNotMoved(held, { member, to }, facts)
   if (why !== undefined) return { problem: refusal('exists', `volume ${volume} ${why}`) }

@@ -170,6 +170,12 @@ export const kinds = {
     body: volumeSchema,
     moveTimes: moveVolumeTimes,
   }),
+  /** A copy of a volume's record that a step back of the time has dropped. See volume-stand-in.ts. */
+  volumeStandIn: recordKind('volume-stand-in/<member>/<volume>', {
+    writer: 'stewards',
+    body: volumeSchema,
+    moveTimes: moveVolumeTimes,
+  }),
   /** The record of a volume as one life of its agent left it. The id is `<volume>@<life>`. */
   volumeCheckpoint: recordKind('volume-checkpoint/<member>/<id>', {
     // Only its member writes it. An owned key would keep fewer versions here than on an earlier release.

@@ -9,7 +9,8 @@
 import type { ClusterTime } from '../base/cluster-time.ts'
 import { type MemberId, type Millis, type Stamp, stampAt, stampsPerMs } from '../base/id.ts'
 import type { Value } from '../base/value.ts'
-import { kindOf, ownerOf } from '../records/kinds.ts'
+import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
+import { standInKeyOf } from '../records/volume-stand-in.ts'
 import type { RecentWrites } from './conflicts/recent-writes.ts'
 import type { RecordApplier } from './record-applier.ts'
 import type { RecordStorage } from './record-storage.ts'
@@ -55,8 +56,8 @@ export class FutureRecords {
 
   /**
    * Drops all records from the future, writes again those that this member may write, and returns the new ones. The
-   * owners of the others write theirs again themselves. If not all fit into this member's share, the same goes for
-   * all authors that are present.
+   * owners of the others write theirs again themselves, and their volumes get stand-ins. If not all fit into this
+   * member's share, the authors that are present write theirs, too.
    */
   rewrite(now: Millis): ReplicaRecord[] {
     const { self, map, writer, applier, time, isPresent } = this.#init
@@ -68,11 +69,13 @@ export class FutureRecords {
     writer.returnTo(last)
     this.#rewrittenAt = stampAt(time.at(now))
     const newDots = new Map<string, Dot>()
-    const writable = dropped.filter(({ key }) => (ownerOf(key) ?? self) === self)
+    const writable = dropped.flatMap((record) =>
+      (ownerOf(record.key) ?? self) === self ? record : standInFor(record),
+    )
     const allFit = map.room.refusalOf(self, 'value', weightOfWrites(writable)) === undefined
     return writable
       .filter(({ author }) => allFit || author === self || !isPresent(author))
-      .sort(compareRecords)
+      .sort(standInsFirst)
       .flatMap((record) => this.#rewriteOne(record, newDots, now))
   }
 
@@ -131,4 +134,15 @@ export class FutureRecords {
   #latestPossible(now: Millis): Stamp {
     return stampAt(this.#init.time.at(now) + this.#init.maxClockDriftMs)
   }
+}
+
+function standInFor(record: ReplicaRecord): ReplicaRecord[] {
+  const key = standInKeyOf(record.key, record.body)
+  return key === undefined ? [] : [{ ...record, key, replaces: null }]
+}
+
+/** Other nodes must learn of a volume no later than of its job. */
+function standInsFirst(a: ReplicaRecord, b: ReplicaRecord): number {
+  const rank = ({ key }: ReplicaRecord): number => (kinds.volumeStandIn.isKindOf(key) ? 0 : 1)
+  return rank(a) - rank(b) || compareRecords(a, b)
 }

@@ -7,7 +7,6 @@ import type { MemberId, Millis } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
 import type { ClockReading } from './majority-time.ts'
-import type { ClockMessage } from './message.ts'
 
 interface PeerClock {
   /** How far it is ahead of our `now`. */
@@ -18,8 +17,6 @@ interface PeerClock {
   differsSince: Millis | undefined
   /** When we last told it for how long we have kept ours. */
   toldAt: Millis | undefined
-  /** See `ClockMessage`. */
-  isBinding: boolean
 }
 
 /** A member of an older version does not answer the question for its age. After this it counts as the older one. */
@@ -74,15 +71,9 @@ export class PeerClocks {
   }
 
   /** The member has kept its time for so long. */
-  noteAge(member: MemberId, { ageMs, isBinding }: ClockMessage, now: Millis): void {
+  noteAge(member: MemberId, ageMs: Millis, now: Millis): void {
     const clock = this.#clocks.get(member)
-    if (clock === undefined) return
-    clock.since = now - ageMs
-    clock.isBinding = isBinding === true
-  }
-
-  isBinding(member: MemberId): boolean {
-    return this.#clocks.get(member)?.isBinding === true
+    if (clock !== undefined) clock.since = now - ageMs
   }
 
   /** The clocks of the members that are present. Those of all others are forgotten. */
@@ -106,7 +97,7 @@ export class PeerClocks {
   }
 }
 
-const justHeard = { since: undefined, differsSince: undefined, toldAt: undefined, isBinding: false }
+const justHeard = { since: undefined, differsSince: undefined, toldAt: undefined }
 
 function ageOf({ since, differsSince }: PeerClock, now: Millis): Millis | undefined {
   if (since !== undefined) return now - since

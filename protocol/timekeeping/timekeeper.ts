@@ -10,9 +10,6 @@
  * replaced. Only schedules do (schedule-lag.ts). Absent members count too, so the minority side of a network partition
  * does not follow its own machines.
  *
- * A step back drops the records that are then in the future, and only its owner can write a volume's record again. So
- * while such an owner is absent, joining nodes have no vote on the time, and take that of an established node.
- *
  * The journal may know a later time than the machine. Then either the journal was written by a clock that was ahead,
  * or the machine has lost its time. The journal is believed until others have been heard or nobody has been there for
  * a while. If there never was another member, and the machine's time is possible, the machine is believed. A machine
@@ -68,9 +65,6 @@ export interface TimekeeperInit {
   readonly expected: () => readonly MemberId[]
   /** The members that were shut down without a drain. They may return. */
   readonly shutDown: () => readonly MemberId[]
-  readonly isJoining: (member: MemberId) => boolean
-  /** Whether a member that has volumes is absent, and not forgotten. */
-  readonly missesVolumes: () => boolean
 }
 
 interface MachinesAhead {
@@ -262,9 +256,9 @@ export class Timekeeper {
       probe(member, now, out)
   }
 
-  onMessage(from: MemberId, message: ClockMessage, now: Millis, out: EffectSink): void {
-    this.#peers.noteAge(from, message, now)
-    if (!message.isReply) this.#tellAge(from, true, now, out)
+  onMessage(from: MemberId, { ageMs, isReply }: ClockMessage, now: Millis, out: EffectSink): void {
+    this.#peers.noteAge(from, ageMs, now)
+    if (!isReply) this.#tellAge(from, true, now, out)
     this.#compare(now)
   }
 
@@ -346,29 +340,15 @@ export class Timekeeper {
     const { self, isPresent } = this.#init
     const { offsetMs } = this.time
     const own: ClockReading = { member: self, offsetMs, ageMs: now - this.#since }
-    const others = this.#peers.readings(isPresent, now).filter(({ member }) => !this.#binds(member))
+    const others = this.#peers.readings(isPresent, now)
     if (others.length === 0) return 'undecided'
-    const right = this.#bindingOffset(others) ?? majorityOffset(own, others, this.#toleranceMs)
+    const right = majorityOffset(own, others, this.#toleranceMs)
     if (right === undefined) return 'undecided'
     if (right === offsetMs && !this.isDoubted) return 'unchanged'
     // After a restart, the lag that is remembered is that behind the others' time.
     if (!this.isDoubted) this.#lag.correct(right - offsetMs)
     this.#settleOn(right, now)
     return 'settled'
-  }
-
-  /** Whether the member must take our time. */
-  #binds(member: MemberId): boolean {
-    const { self, isJoining, missesVolumes } = this.#init
-    if (!this.#peers.differs(member, this.time.offsetMs)) return false
-    return isJoining(member) && !isJoining(self) && missesVolumes()
-  }
-
-  /** The offset of the time that this member must take, if there is one. */
-  #bindingOffset(others: readonly ClockReading[]): Millis | undefined {
-    const binding = others.find(({ member }) => this.#peers.isBinding(member))
-    if (binding === undefined || !this.#init.isJoining(this.#init.self)) return undefined
-    return this.agreesWith(binding.member) ? this.time.offsetMs : binding.offsetMs
   }
 
   /** The cluster's time is `now` and this offset. */
@@ -401,7 +381,6 @@ export class Timekeeper {
 
   #tellAge(to: MemberId, isReply: boolean, now: Millis, out: EffectSink): void {
     const ageMs = Math.max(0, now - this.#since)
-    const binding = this.#binds(to) && { isBinding: true }
-    out.push({ type: 'send', to, message: { type: 'clock', ageMs, isReply, ...binding } })
+    out.push({ type: 'send', to, message: { type: 'clock', ageMs, isReply } })
   }
 }

@@ -26,6 +26,7 @@ import {
   type VolumeBody,
   type VolumeCopy,
 } from '../../records/volume.ts'
+import { recordOrStandIn } from '../../records/volume-stand-in.ts'
 import { leavesVolumes } from '../job/strict.ts'
 import type { PlacementContext, Written } from './context.ts'
 import type { Placed } from './placed.ts'
@@ -51,6 +52,7 @@ const volumeKinds = [
   kinds.volumeDeletion,
   kinds.volumeGift,
   kinds.volumeMove,
+  kinds.volumeStandIn,
 ]
 
 /** Requests that the member of a volume answers at once. */
@@ -70,6 +72,8 @@ export class Volumes {
   readonly #disk = new SparseMap<MemberId, number>()
   /** The keys of this member's checkpoints, by the ids of their volumes. */
   readonly #checkpoints = new SparseMap<string, readonly string[]>()
+  /** The ids of this member's volumes that have a stand-in. */
+  readonly #standIns = new SparseSet<string>()
   readonly #restores = new SparseMap<JobId, RestoreBody>()
   /** The jobs that have staged volumes. */
   readonly #staging = new SparseSet<JobId>()
@@ -107,8 +111,17 @@ export class Volumes {
     if (kind === kinds.volumeCheckpoint) return this.#refreshCheckpoint(key)
     const request = requestKinds.find((each) => each === kind)
     if (request) return this.#all.get(kinds.volume.key(...request.idsOf(key)))?.body.job
-    const [member, id] = kinds.volume.idsOf(key)
-    const written = this.#context.read(key)
+    if (kind === kinds.volumeStandIn) return this.#refreshStandIn(key)
+    return this.#refreshVolume(...kinds.volume.idsOf(key))
+  }
+
+  #refreshVolume(member: MemberId, id: string): JobId | undefined {
+    const context = this.#context
+    const key = kinds.volume.key(member, id)
+    const written =
+      member === context.self
+        ? context.read(key)
+        : recordOrStandIn((each) => context.read(each), member, id)
     const body = kinds.volume.read(written?.body ?? null)
     const held = this.#all.get(key)
     if (written === undefined || body === undefined) this.#all.delete(key)
@@ -122,6 +135,24 @@ export class Volumes {
     if (job !== undefined) this.#index(job, key, body !== undefined)
     if (held?.body.job !== body?.job) this.#refreshDeletion(kinds.volumeDeletion.key(member, id))
     return job
+  }
+
+  #refreshStandIn(key: string): JobId | undefined {
+    const [member, id] = kinds.volumeStandIn.idsOf(key)
+    if (member !== this.#context.self) return this.#refreshVolume(member, id)
+    const body = kinds.volumeStandIn.read(this.#context.read(key)?.body ?? null)
+    if (body === undefined) this.#standIns.delete(id)
+    else this.#standIns.add(id)
+    return body?.job
+  }
+
+  /** The keys of the stand-ins for volumes that this member no longer has. */
+  obsoleteStandIns(): string[] {
+    if (this.#standIns.size === 0) return []
+    const { self } = this.#context
+    return [...this.#standIns.keys()]
+      .filter((id) => !this.#all.has(kinds.volume.key(self, id)))
+      .map((id) => kinds.volumeStandIn.key(self, id))
   }
 
   restoreOf(job: JobId): RestoreBody | undefined {

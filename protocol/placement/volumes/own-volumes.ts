@@ -649,7 +649,16 @@ export class OwnVolumes {
       for (const job of this.#unchecked) this.review(job, now, out)
       this.#unchecked.clear()
     }
-    return this.checkpoints.settle((id) => this.#volumes.get(id), now) || isChecked
+    const hasDeleted = this.#deleteStandIns()
+    return this.checkpoints.settle((id) => this.#volumes.get(id), now) || isChecked || hasDeleted
+  }
+
+  /** A stand-in would bring a removed volume back once its tombstone has expired. */
+  #deleteStandIns(): boolean {
+    const keys = this.#known.obsoleteStandIns().filter((key) => this.#context.read(key)?.body)
+    if (keys.length === 0 || !this.#isDiskCurrent) return false
+    for (const key of keys) this.#context.write(key, null)
+    return true
   }
 
   get #isDiskCurrent(): boolean {

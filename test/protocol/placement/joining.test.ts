@@ -137,28 +137,6 @@ joining('joining nodes run their own jobs with volumes, also after a restart', (
   assert.is(agents.tasks().length, 2)
 })
 
-for (const id of ['db', 'db2'])
-  joining(`new nodes with clocks that are behind do not hide the absent volume of ${id}`, () => {
-    const { agents } = world()
-    for (const member of 'ab') agents.start(member, { disk: 1000 })
-    agents.advance(30 * second)
-    agents.submit('a', { ...withVolume, id })
-    agents.advance(30 * second)
-    const holder = agents.starts[0].at
-    agents.powerOff(holder)
-    agents.advance(10 * second)
-    for (const member of 'cde') {
-      agents.joining.add(member)
-      agents.start(member, { disk: 1000 }, -300 * second)
-    }
-    agents.advance(60 * second)
-    assert.equal(agents.tasks(), [])
-    for (const member of 'cde') assert.not.ok(agents.core(member).view().nodeBody(member).isJoining)
-    agents.start(holder)
-    agents.advance(60 * second)
-    assert.equal(agents.tasks(), [`${id}.0@${holder}`])
-  })
-
 joining('the nodes of an earlier release do not join again', () => {
   const { agents } = world()
   for (const member of 'ab') agents.start(member)
