@@ -222,3 +222,12 @@ export function generationOf({ follows }: Pick<VolumeBody, 'follows'>): number {
 export function volumeIdOf(allocation: AllocationId, name: string): string {
   return `${allocation.slice(-8)}.${name}`
 }
+
+export type Revised = Pick<VolumeBody, 'revisions'>
+
+/** Whether the first record has the last change of the second. */
+export function includes({ revisions = [] }: Revised, other: Revised): boolean {
+  const last = other.revisions?.at(-1)
+  if (last === undefined) return true
+  return revisions.some(({ life, changes }) => life === last.life && changes >= last.changes)
+}

@@ -72,8 +72,7 @@ export class Volumes {
   readonly #disk = new SparseMap<MemberId, number>()
   /** The keys of this member's checkpoints, by the ids of their volumes. */
   readonly #checkpoints = new SparseMap<string, readonly string[]>()
-  /** The ids of this member's volumes that have a stand-in. */
-  readonly #standIns = new SparseSet<string>()
+  readonly #obsoleteStandIns = new SparseSet<string>()
   readonly #restores = new SparseMap<JobId, RestoreBody>()
   /** The jobs that have staged volumes. */
   readonly #staging = new SparseSet<JobId>()
@@ -107,12 +106,14 @@ export class Volumes {
     if (kind === kinds.volumeDeletion) return this.#refreshDeletion(key)
     if (kind === kinds.restore) return this.#refreshRestore(key)
     if (kind === kinds.volumeMove) return this.#refreshWish(key)
-    if (kind === kinds.removedVolumes) return this.#firstRemovedButHeld()?.body.job
+    if (kind === kinds.removedVolumes) return this.#refreshRemovals(key)
     if (kind === kinds.volumeCheckpoint) return this.#refreshCheckpoint(key)
     const request = requestKinds.find((each) => each === kind)
     if (request) return this.#all.get(kinds.volume.key(...request.idsOf(key)))?.body.job
-    if (kind === kinds.volumeStandIn) return this.#refreshStandIn(key)
-    return this.#refreshVolume(...kinds.volume.idsOf(key))
+    const [member, id] =
+      kind === kinds.volume ? kinds.volume.idsOf(key) : kinds.volumeStandIn.idsOf(key)
+    const obsoleteIn = this.#checkStandIn(member, id)
+    return this.#refreshVolume(member, id) ?? obsoleteIn
   }
 
   #refreshVolume(member: MemberId, id: string): JobId | undefined {
@@ -137,22 +138,31 @@ export class Volumes {
     return job
   }
 
-  #refreshStandIn(key: string): JobId | undefined {
-    const [member, id] = kinds.volumeStandIn.idsOf(key)
-    if (member !== this.#context.self) return this.#refreshVolume(member, id)
-    const body = kinds.volumeStandIn.read(this.#context.read(key)?.body ?? null)
-    if (body === undefined) this.#standIns.delete(id)
-    else this.#standIns.add(id)
-    return body?.job
+  /** Returns the job of a volume that needs attention. */
+  #refreshRemovals(key: string): JobId | undefined {
+    const [member] = kinds.removedVolumes.idsOf(key)
+    const jobs = this.removedBy(member).flatMap((id) => this.#checkStandIn(member, id) ?? [])
+    return this.#firstRemovedButHeld()?.body.job ?? jobs[0]
   }
 
-  /** The keys of the stand-ins for volumes that this member no longer has. */
+  /** Notes whether the volume has a stand-in although it was removed. If so, it returns its job. */
+  #checkStandIn(member: MemberId, id: string): JobId | undefined {
+    const context = this.#context
+    const key = kinds.volumeStandIn.key(member, id)
+    const standIn = kinds.volumeStandIn.read(context.read(key)?.body ?? null)
+    const isRemoved = (): boolean =>
+      member === context.self
+        ? !context.read(kinds.volume.key(member, id))?.body
+        : this.removedBy(member).includes(id)
+    const job = standIn !== undefined && isRemoved() ? standIn.job : undefined
+    if (job === undefined) this.#obsoleteStandIns.delete(key)
+    else this.#obsoleteStandIns.add(key)
+    return job
+  }
+
+  /** The keys of the stand-ins of removed volumes. */
   obsoleteStandIns(): string[] {
-    if (this.#standIns.size === 0) return []
-    const { self } = this.#context
-    return [...this.#standIns.keys()]
-      .filter((id) => !this.#all.has(kinds.volume.key(self, id)))
-      .map((id) => kinds.volumeStandIn.key(self, id))
+    return [...this.#obsoleteStandIns.keys()]
   }
 
   restoreOf(job: JobId): RestoreBody | undefined {

@@ -10,7 +10,13 @@ import { limits } from '../../base/limits.ts'
 import { SparseSet } from '../../base/sparse.ts'
 import type { Value } from '../../base/value.ts'
 import { kinds } from '../../records/kinds.ts'
-import { mayHaveData, type VolumeBody, type VolumeCopy } from '../../records/volume.ts'
+import {
+  includes,
+  mayHaveData,
+  type Revised,
+  type VolumeBody,
+  type VolumeCopy,
+} from '../../records/volume.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
 
@@ -18,8 +24,6 @@ export interface Checkpoint {
   readonly stamp: Stamp
   readonly volume: VolumeBody
 }
-
-type Revised = Pick<VolumeBody, 'revisions'>
 
 /** An fsync takes milliseconds, and a start changes the record several times. */
 const delayMs = 200
@@ -155,13 +159,6 @@ export class Checkpoints {
   #keyOf(id: string, life = this.#life): string {
     return kinds.volumeCheckpoint.key(this.#context.self, `${id}@${life}`)
   }
-}
-
-/** Whether the first record has the last change of the second. */
-export function includes({ revisions = [] }: Revised, other: Revised): boolean {
-  const last = other.revisions?.at(-1)
-  if (last === undefined) return true
-  return revisions.some(({ life, changes }) => life === last.life && changes >= last.changes)
 }
 
 /** Returns revisions that include all of these records. */

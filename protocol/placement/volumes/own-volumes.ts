@@ -37,6 +37,7 @@ import {
   excessOf,
   generationOf,
   type ImportedVolume,
+  includes,
   isHandedOver,
   mayHaveData,
   needsDirectory,
@@ -49,7 +50,7 @@ import {
 import { volumeIsElsewhere, volumeIsNotCreated } from '../fit/feasibility.ts'
 import type { PlacementContext } from '../state/context.ts'
 import type { Volumes } from '../state/volumes.ts'
-import { Checkpoints, includes, joinRevisions } from './checkpoints.ts'
+import { Checkpoints, joinRevisions } from './checkpoints.ts'
 import { Removals } from './removals.ts'
 import {
   firstVolumeOf,
@@ -653,7 +654,7 @@ export class OwnVolumes {
     return this.checkpoints.settle((id) => this.#volumes.get(id), now) || isChecked || hasDeleted
   }
 
-  /** A stand-in would bring a removed volume back once its tombstone has expired. */
+  /** A stand-in would bring a removed volume back once its tombstone has expired or was dropped. */
   #deleteStandIns(): boolean {
     const keys = this.#known.obsoleteStandIns().filter((key) => this.#context.read(key)?.body)
     if (keys.length === 0 || !this.#isDiskCurrent) return false

@@ -30,6 +30,11 @@ function afterStepBack(id, areNew) {
   return { agents, holder, volume: volume.id }
 }
 
+function submit(agents, member, id, count) {
+  agents.submit(member, { id, count, volumes: [{ name: 'data', size: 1 }] })
+  agents.advance(20 * second)
+}
+
 const volumesAt = (agents, member) =>
   agents
     .core(member)
@@ -65,6 +70,50 @@ standIns('an operator can delete the volume, and its node then removes the stand
   assert.not.ok(standInAt(agents, 'c', holder, volume))
   assert.not.ok(volumesAt(agents, 'c').includes(volume))
   assert.ok(agents.areEqual())
+})
+
+standIns('a volume that was given to another job counts for that job', () => {
+  const agents = new Agents({ isQuiet: true })
+  for (const member of 'ab') agents.start(member, disk)
+  agents.advance(15 * second)
+  submit(agents, 'a', 'db', 1)
+  const [{ member, id: volume }] = agents.core('a').view().volumes()
+  for (const each of 'cde') agents.start(each, disk)
+  agents.advance(20 * second)
+  for (const each of 'cde') agents.powerOff(each)
+  agents.advance(200 * second)
+  submit(agents, 'a', 'db', 0)
+  agents.ask('a', { type: 'give-volume', member, volume, job: 'two', copies: 1 })
+  agents.advance(3 * second)
+  submit(agents, 'a', 'two', 1)
+  agents.powerOff(member)
+  agents.advance(10 * second)
+  for (const each of 'cde') agents.start(each, disk, -900 * second)
+  agents.advance(90 * second)
+  assert.equal(agents.tasks(), [])
+})
+
+standIns('a node with an old record does not bring a removed volume back', () => {
+  const agents = new Agents({ isQuiet: true })
+  for (const member of 'abcdefg') agents.start(member, disk)
+  agents.advance(20 * second)
+  for (const member of 'defg') agents.powerOff(member)
+  agents.advance(600 * second)
+  submit(agents, 'a', 'db', 1)
+  const [{ member, id: volume }] = agents.core('a').view().volumes()
+  const [other, stale] = [...'abc'].filter((each) => each !== member)
+  agents.powerOff(stale)
+  submit(agents, other, 'db', 0)
+  agents.ask(other, { type: 'delete-volume', member, volume, copies: 1 })
+  agents.advance(20 * second)
+  agents.powerOff(member)
+  for (const each of 'defg') agents.start(each, disk, -900 * second)
+  agents.advance(90 * second)
+  agents.start(stale, disk)
+  agents.advance(60 * second)
+  assert.equal(volumesAt(agents, 'd'), [])
+  submit(agents, 'd', 'db', 1)
+  assert.is(agents.tasks().length, 1)
 })
 
 standIns.run()
