@@ -7,6 +7,7 @@
 //   - A value is unseen if no operation read or expected it. Unknown writes of unseen values are interchangeable, so
 //     they take effect in the order of their starts.
 //   - Mismatches that expected the same value are interchangeable too, and so are reads of the same value.
+//   - A value that was written once cannot return. So nothing replaces it before all its users are ordered.
 package main
 
 import (
@@ -25,6 +26,8 @@ type step struct {
 	// Of a read or a mismatch: the group of those that it is interchangeable with, and its place there.
 	group int
 	place byte
+	// The number of users of the value that it writes, or 0 if another step writes that value too.
+	users int
 }
 
 type state struct {
@@ -34,6 +37,7 @@ type state struct {
 	replaced       string
 	unseenWrites   int
 	hasEnded       bool
+	usersLeft      int
 	// One byte for each group: how many of its steps are ordered.
 	counts string
 }
@@ -59,6 +63,14 @@ func (o operation) changesNothing() bool {
 	return o.Op == "read" || o.Result == "mismatch"
 }
 
+// usedValue returns the value that the register certainly had for a read or a successful compare-and-set.
+func (o operation) usedValue() (string, bool) {
+	if o.Op == "read" {
+		return o.Value, o.Result == "ok"
+	}
+	return o.Expect, o.Op == "cas" && o.Result == "ok"
+}
+
 func apply(now state, next step) (bool, state) {
 	if now.hasEnded {
 		return next.Result == "unknown", now
@@ -69,7 +81,10 @@ func apply(now state, next step) (bool, state) {
 	if next.Op == "end" {
 		return true, state{hasEnded: true}
 	}
-	after := state{value: now.value, unseenWrites: now.unseenWrites, counts: now.counts}
+	after := state{value: now.value, unseenWrites: now.unseenWrites, counts: now.counts, usersLeft: now.usersLeft}
+	if _, isUser := next.usedValue(); isUser {
+		after.usersLeft = max(0, now.usersLeft-1)
+	}
 	if next.changesNothing() {
 		counts := append([]byte(now.counts), make([]byte, max(0, next.group+1-len(now.counts)))...)
 		if counts[next.group] != next.place {
@@ -78,7 +93,10 @@ func apply(now state, next step) (bool, state) {
 		counts[next.group]++
 		after.counts = string(counts)
 	} else {
-		after.value = next.Value
+		if after.usersLeft > 0 {
+			return false, now
+		}
+		after.value, after.usersLeft = next.Value, next.users
 	}
 	if next.Result == "unknown" {
 		after.isAfterUnknown, after.replaced = true, now.value
@@ -101,8 +119,16 @@ func (o operation) describe() string {
 func steps(operations []operation) []porcupine.Operation {
 	sort.SliceStable(operations, func(a, b int) bool { return operations[a].Start < operations[b].Start })
 	seen := map[string]bool{}
+	// The register begins with the empty value.
+	writers, users := map[string]int{"": 1}, map[string]int{}
 	var times []float64
 	for _, each := range operations {
+		if value, isUser := each.usedValue(); isUser {
+			users[value]++
+		}
+		if !each.changesNothing() {
+			writers[each.Value]++
+		}
 		times = append(times, each.Start, each.End)
 		if each.Op == "read" {
 			seen[each.Value] = true
@@ -123,6 +149,9 @@ func steps(operations []operation) []porcupine.Operation {
 				continue
 			}
 			next.isUnseen, next.rank, end = !seen[each.Value], unseenWrites, last+1
+		}
+		if writers[each.Value] == 1 {
+			next.users = users[each.Value]
 		}
 		if next.isUnseen && each.Op == "write" {
 			unseenWrites++
