@@ -72,7 +72,8 @@ export class Volumes {
   readonly #disk = new SparseMap<MemberId, number>()
   /** The keys of this member's checkpoints, by the ids of their volumes. */
   readonly #checkpoints = new SparseMap<string, readonly string[]>()
-  readonly #obsoleteStandIns = new SparseSet<string>()
+  /** The keys of the stand-ins of removed volumes. */
+  readonly obsoleteStandIns = new SparseSet<string>()
   readonly #restores = new SparseMap<JobId, RestoreBody>()
   /** The jobs that have staged volumes. */
   readonly #staging = new SparseSet<JobId>()
@@ -155,14 +156,9 @@ export class Volumes {
         ? !context.read(kinds.volume.key(member, id))?.body
         : this.removedBy(member).includes(id)
     const job = standIn !== undefined && isRemoved() ? standIn.job : undefined
-    if (job === undefined) this.#obsoleteStandIns.delete(key)
-    else this.#obsoleteStandIns.add(key)
+    if (job === undefined) this.obsoleteStandIns.delete(key)
+    else this.obsoleteStandIns.add(key)
     return job
-  }
-
-  /** The keys of the stand-ins of removed volumes. */
-  obsoleteStandIns(): string[] {
-    return [...this.#obsoleteStandIns.keys()]
   }
 
   restoreOf(job: JobId): RestoreBody | undefined {

@@ -656,10 +656,11 @@ export class OwnVolumes {
 
   /** A stand-in would bring a removed volume back once its tombstone has expired or was dropped. */
   #deleteStandIns(): boolean {
-    const keys = this.#known.obsoleteStandIns().filter((key) => this.#context.read(key)?.body)
-    if (keys.length === 0 || !this.#isDiskCurrent) return false
+    const { obsoleteStandIns } = this.#known
+    if (obsoleteStandIns.size === 0 || !this.#isDiskCurrent) return false
+    const keys = [...obsoleteStandIns].filter((key) => this.#context.read(key)?.body)
     for (const key of keys) this.#context.write(key, null)
-    return true
+    return keys.length > 0
   }
 
   get #isDiskCurrent(): boolean {
