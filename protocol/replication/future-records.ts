@@ -44,6 +44,11 @@ export class FutureRecords {
   readonly #init: FutureRecordsInit
   /** The time of the last rewrite. */
   #rewrittenAt: Stamp | undefined
+  /**
+   * The stamp for a record whose real time is unknown. It is as early as possible, because another node may have
+   * rewritten the same record, and a client may have replaced that copy since.
+   */
+  #earliest: Stamp = 0
 
   constructor(init: FutureRecordsInit) {
     this.#init = init
@@ -57,9 +62,9 @@ export class FutureRecords {
   /**
    * Drops all records from the future, writes again those that this member may write, and returns the new ones. The
    * owners of the others write theirs again themselves, and their volumes get stand-ins. If not all fit into this
-   * member's share, the authors that are present write theirs, too.
+   * member's share, the authors that are present write theirs, too. `confirmedUpTo`: see timekeeping/time-floor.ts.
    */
-  rewrite(now: Millis): ReplicaRecord[] {
+  rewrite(confirmedUpTo: Millis | undefined, now: Millis): ReplicaRecord[] {
     const { self, map, writer, applier, time, isPresent } = this.#init
     const latest = this.#latestPossible(now)
     const dropped = applier.dropWhere(({ stamp }) => stamp > latest, now)
@@ -68,6 +73,8 @@ export class FutureRecords {
     for (const { stamp } of map.records()) last = Math.max(last, stamp)
     writer.returnTo(last)
     this.#rewrittenAt = stampAt(time.at(now))
+    const known = confirmedUpTo === undefined ? Infinity : Math.max(last, stampAt(confirmedUpTo))
+    this.#earliest = Math.min(known, this.#rewrittenAt)
     const newDots = new Map<string, Dot>()
     const writable = dropped.flatMap((record) =>
       (ownerOf(record.key) ?? self) === self ? record : standInFor(record),
@@ -105,15 +112,17 @@ export class FutureRecords {
     return [record]
   }
 
-  /** The time at which the record was really written, but after what it replaced. If neither is known, it is now. */
+  /** The time at which the record was really written, but after what it replaced. */
   #newStamp({ key, stamp }: ReplicaRecord, replaces: Dot | null, now: Millis): Stamp {
     const { map, writer } = this.#init
     if (ownerOf(key) !== undefined) return writer.stamp(now)
     const versions = map.get(key)?.versions ?? []
     const isReplaced = (held: ReplicaRecord) => replaces !== null && isSameDot(held, replaces)
     const before = versions.find(isReplaced) ?? versions[0]
-    if (before === undefined) return this.#rightStamp(stamp, now)
-    return Math.max(before.stamp + 1, this.#movedBack(stamp, now) ?? 0)
+    const isOfThisLife = stamp >= (writer.firstStamp ?? Infinity)
+    const real = isOfThisLife ? this.#movedBack(stamp, now) : undefined
+    if (before === undefined) return real ?? this.#earliest
+    return Math.max(before.stamp + 1, real ?? 0)
   }
 
   #rightStamp(stamp: Stamp, now: Millis): Stamp {
@@ -121,10 +130,7 @@ export class FutureRecords {
     return this.#movedBack(stamp, now) ?? this.#rewrittenAt ?? stampAt(this.#init.time.at(now))
   }
 
-  /**
-   * The stamp less what our clock is ahead. Undefined if it is from an earlier life: nobody knows how far the clock was
-   * ahead then.
-   */
+  /** The stamp less what our clock is ahead. Undefined if that is still in the future. */
   #movedBack(stamp: Stamp, now: Millis): Stamp | undefined {
     const moved = stamp + this.#init.time.offsetMs * stampsPerMs
     return moved <= this.#latestPossible(now) ? moved : undefined

@@ -114,9 +114,9 @@ export class Replica {
   }
 
   /** Writes such records again, with the right time, so that others take them. */
-  rewriteFutureRecords(now: Millis): void {
+  rewriteFutureRecords(confirmedUpTo: Millis | undefined, now: Millis): void {
     const { futureRecords, gossip } = this.#parts
-    for (const record of futureRecords.rewrite(now)) gossip.add(record, now)
+    for (const record of futureRecords.rewrite(confirmedUpTo, now)) gossip.add(record, now)
   }
 
   /** How long the latest changes by others have taken to get here, the shortest first. */
