@@ -274,6 +274,7 @@ function createTimekeeper(
     isPresent: (member) => isPresent(stateOf(member)),
     present: () => parts().membership.census.present(),
     presentCount: () => parts().membership.census.presentCount,
+    subjects: () => parts().membership.parts.around.subjects(),
     isJoining: () => parts().joining.isActive,
     readsFloors: (member) => {
       const node = parts().placement.inventory.node(member)

@@ -45,10 +45,10 @@ export class FutureRecords {
   /** The time of the last rewrite. */
   #rewrittenAt: Stamp | undefined
   /**
-   * The stamp for a record whose real time is unknown. It is as early as possible, because another node may have
-   * rewritten the same record, and a client may have replaced that copy since.
+   * Set if a peer may have rewritten the records of an earlier life too. A client may have replaced those copies since,
+   * so ours get this stamp, which is as early as possible.
    */
-  #earliest: Stamp = 0
+  #earliest: Stamp | undefined
 
   constructor(init: FutureRecordsInit) {
     this.#init = init
@@ -73,8 +73,8 @@ export class FutureRecords {
     for (const { stamp } of map.records()) last = Math.max(last, stamp)
     writer.returnTo(last)
     this.#rewrittenAt = stampAt(time.at(now))
-    const known = confirmedUpTo === undefined ? Infinity : Math.max(last, stampAt(confirmedUpTo))
-    this.#earliest = Math.min(known, this.#rewrittenAt)
+    if (confirmedUpTo !== undefined)
+      this.#earliest = Math.min(Math.max(last, stampAt(confirmedUpTo)), this.#rewrittenAt)
     const newDots = new Map<string, Dot>()
     const writable = dropped.flatMap((record) =>
       (ownerOf(record.key) ?? self) === self ? record : standInFor(record),
@@ -112,17 +112,18 @@ export class FutureRecords {
     return [record]
   }
 
-  /** The time at which the record was really written, but after what it replaced. */
+  /** The time at which the record was really written, but after what it replaced. If neither is known, it is now. */
   #newStamp({ key, stamp }: ReplicaRecord, replaces: Dot | null, now: Millis): Stamp {
     const { map, writer } = this.#init
     if (ownerOf(key) !== undefined) return writer.stamp(now)
     const versions = map.get(key)?.versions ?? []
     const isReplaced = (held: ReplicaRecord) => replaces !== null && isSameDot(held, replaces)
     const before = versions.find(isReplaced) ?? versions[0]
-    const isOfThisLife = stamp >= (writer.firstStamp ?? Infinity)
-    const real = isOfThisLife ? this.#movedBack(stamp, now) : undefined
-    if (before === undefined) return real ?? this.#earliest
-    return Math.max(before.stamp + 1, real ?? 0)
+    const isOfEarlierLife = stamp < (writer.firstStamp ?? Infinity)
+    if (isOfEarlierLife && this.#earliest !== undefined)
+      return before === undefined ? this.#earliest : before.stamp + 1
+    if (before === undefined) return this.#rightStamp(stamp, now)
+    return Math.max(before.stamp + 1, this.#movedBack(stamp, now) ?? 0)
   }
 
   #rightStamp(stamp: Stamp, now: Millis): Stamp {

@@ -19,8 +19,8 @@ export const floorFields = {
 const floorSchema = object({
   type: literal('time-floor'),
   ...floorFields,
-  /** Whether a quorum has had the sender's current time. */
-  isConfirmed: boolean(),
+  /** The sender has rejected the receiver's floors, and these replace them. */
+  isRejection: boolean(),
 })
 
 export const timekeepingMessages = { clock: clockSchema, 'time-floor': floorSchema }

@@ -3,74 +3,85 @@
  * If a node that is down holds an original, that original later wins against newer writes. So each node remembers the
  * time of its last write to disk while a peer had the same time. That floor overrides a majority of earlier clocks.
  *
- * - A floor is *confirmed* if a quorum has had that time. Only the floor of a cluster of twice the size overrides it,
- *   so a small cluster with wrong clocks cannot move a large one that it joins.
- * - Otherwise it is *provisional*, and any node with a confirmed time rejects it. So a few nodes that restart with
- *   wrong clocks cannot move a running cluster.
+ * A wrong floor would move the cluster forward for good, so there are three guards:
+ * - A floor is *confirmed* if a quorum has had that time. Otherwise it is *provisional*, and needs two machines whose
+ *   clocks have reached it.
+ * - A node whose current time is confirmed accepts only a floor that a quorum of its own cluster has confirmed.
+ * - A starting node drops a floor that its machine's clock has not reached.
  *
  * Floors are cluster times. `steadyNow` is the driver's time, which does not leap.
  */
 import type { Millis } from '../base/id.ts'
-import { check, object } from '../base/schema.ts'
+import { isMinority } from '../base/majority.ts'
+import { check, natural, object } from '../base/schema.ts'
 import type { StoreWrite } from '../contract/effect.ts'
 import { type FloorMessage, type Floors, floorFields } from './message.ts'
 
 const key = 'self/time-floor'
-const floorsSchema = object(floorFields, { keepUnknown: true })
-const noFloors: Floors = { confirmedMs: 0, confirmedBy: 0, provisionalMs: 0 }
+const noteSchema = object({ ...floorFields, sharedMs: natural }, { keepUnknown: true })
 /** A time counts only after so long without a differing peer. Every reachable peer has been heard by then. */
 const steadyMs = 10_000
+
+/** Whether a present peer has this node's time, and whether both machines' clocks have reached it. */
+export type Sharing = 'alone' | 'shared' | 'on-two-machines'
 
 export interface TimeFloorInit {
   /** Clocks that differ by no more than this agree. */
   readonly toleranceMs: Millis
   readonly presentCount: () => number
-  readonly hasQuorum: () => boolean
+  /** The number of members that may return, present ones included. */
+  readonly clusterSize: () => number
+  /** False while `presentCount` or `clusterSize` may be wrong, as after a start. */
+  readonly knowsCluster: () => boolean
 }
 
 export class TimeFloor {
-  /** No record that an earlier life stored in a confirmed time is later. Undefined if the journal has no floor. */
+  /**
+   * Set if an earlier life ended in a time that a peer had, but no quorum. No record from before that time is later
+   * than this.
+   */
   confirmedUpTo: Millis | undefined
   readonly #init: TimeFloorInit
-  #floors = noFloors
-  #written = noFloors
+  #floors: Floors = { confirmedMs: 0, confirmedBy: 0, provisionalMs: 0 }
+  /** The time of the last write to disk while a peer had that time. */
+  #sharedMs: Millis = 0
+  #isChanged = false
   /** The most nodes that were present while a quorum had this node's current time. 0 if none had it. */
   #confirmedBy = 0
   #lastPresentCount = 0
   #steadyAt: Millis = Number.POSITIVE_INFINITY
   #nextCheckAt: Millis = 0
 
-  constructor(init: TimeFloorInit) {
+  constructor(init: TimeFloorInit, journal: readonly StoreWrite[]) {
     this.#init = init
+    const read = check(noteSchema, journal.find((entry) => entry.key === key)?.value)
+    if (!read.ok) return
+    const { confirmedMs, confirmedBy, provisionalMs, sharedMs } = read.value
+    this.#floors = { confirmedMs, confirmedBy, provisionalMs }
+    this.#sharedMs = sharedMs
+    if (sharedMs > confirmedMs) this.confirmedUpTo = confirmedMs + init.toleranceMs
   }
 
   get ms(): Millis {
     return Math.max(this.#floors.confirmedMs, this.#floors.provisionalMs)
   }
 
-  get message(): FloorMessage {
-    return { type: 'time-floor', ...this.#floors, isConfirmed: this.#confirmedBy > 0 }
+  message(isRejection: boolean): FloorMessage {
+    return { type: 'time-floor', ...this.#floors, isRejection }
   }
 
-  restore(journal: readonly StoreWrite[]): void {
-    const read = check(floorsSchema, journal.find((entry) => entry.key === key)?.value)
-    if (!read.ok) return
-    const { confirmedMs, confirmedBy, provisionalMs } = read.value
-    this.#floors = this.#written = { confirmedMs, confirmedBy, provisionalMs }
-    this.confirmedUpTo = confirmedMs + this.#init.toleranceMs
-  }
-
-  clear(): void {
-    this.confirmedUpTo = undefined
-    this.#floors = noFloors
+  start(machineMs: Millis): void {
+    const { confirmedMs, provisionalMs } = this.#floors
+    if (this.#isAfter(confirmedMs, machineMs)) this.#set({ confirmedMs: 0, confirmedBy: 0 })
+    if (this.#isAfter(provisionalMs, machineMs)) this.#set({ provisionalMs: 0 })
   }
 
   excludes(timeMs: Millis): boolean {
-    return this.ms > 0 && timeMs < this.ms - this.#init.toleranceMs
+    return this.#isAfter(this.ms, timeMs)
   }
 
-  /** This node's time has become known, or has changed. */
-  onTimeSet(steadyNow: Millis): void {
+  /** This node's time has become known, has changed, or was rejected. */
+  unconfirm(steadyNow: Millis): void {
     this.#confirmedBy = 0
     this.onDisagreement(steadyNow)
   }
@@ -81,49 +92,58 @@ export class TimeFloor {
 
   /** Confirms this node's time if a quorum has been present for a while, and no peer has differed. */
   confirm(steadyNow: Millis): void {
-    const count = this.#init.presentCount()
+    const { presentCount, knowsCluster, clusterSize } = this.#init
+    const count = presentCount()
     if (count > this.#lastPresentCount) this.#nextCheckAt = steadyNow + steadyMs
     this.#lastPresentCount = count
     if (count <= Math.max(1, this.#confirmedBy)) return
     if (steadyNow < Math.max(this.#steadyAt, this.#nextCheckAt)) return
     this.#nextCheckAt = steadyNow + steadyMs
-    if (this.#init.hasQuorum()) this.#confirmedBy = count
+    if (knowsCluster() && !isMinority(count, clusterSize())) this.#confirmedBy = count
   }
 
-  /** Call it before records are written. `isShared`: whether a present peer has this node's time. */
-  raise(timeMs: Millis, isShared: () => boolean, steadyNow: Millis): void {
+  /** Call it before records are written. */
+  raise(timeMs: Millis, sharingOf: () => Sharing, steadyNow: Millis): void {
     const confirmedBy = this.#confirmedBy
     if (confirmedBy === 0 && steadyNow < this.#steadyAt) return
-    const heldMs = confirmedBy > 0 ? this.#floors.confirmedMs : this.ms
-    if (Math.abs(timeMs - heldMs) < this.#init.toleranceMs / 3 || !isShared()) return
-    this.#floors =
-      confirmedBy > 0
-        ? { confirmedMs: timeMs, confirmedBy, provisionalMs: 0 }
-        : { ...this.#floors, provisionalMs: timeMs }
+    const heldMs = confirmedBy > 0 ? this.#floors.confirmedMs : this.#sharedMs
+    if (Math.abs(timeMs - heldMs) < this.#init.toleranceMs / 3) return
+    const sharing = sharingOf()
+    if (sharing === 'alone') return
+    this.#sharedMs = timeMs
+    this.#isChanged = true
+    if (confirmedBy > 0) this.#set({ confirmedMs: timeMs, confirmedBy, provisionalMs: 0 })
+    else if (sharing === 'on-two-machines') this.#set({ provisionalMs: timeMs })
   }
 
-  /** Takes over a peer's floors. Returns false if one was rejected, which the peer has to be told. */
-  merge(told: FloorMessage): boolean {
+  /** Takes over a peer's floors. Returns false if it rejects one that is after this node's time. */
+  merge(told: FloorMessage, timeMs: Millis, steadyNow: Millis): boolean {
+    const { confirmedMs, confirmedBy, provisionalMs } = told
+    if (told.isRejection) {
+      this.#set({ confirmedMs, confirmedBy, provisionalMs })
+      this.unconfirm(steadyNow)
+      return true
+    }
     const own = this.#floors
-    const isOverridden = overrides(told.confirmedBy, own.confirmedBy)
-    const isRejected = overrides(own.confirmedBy, told.confirmedBy)
-    const isLater = told.confirmedMs > own.confirmedMs
-    const { confirmedMs, confirmedBy } = isOverridden || (isLater && !isRejected) ? told : own
-    if (overrides(told.confirmedBy, this.#confirmedBy)) this.#confirmedBy = 0
-    const isAnyConfirmed = told.isConfirmed || this.#confirmedBy > 0
-    const provisionalMs = isAnyConfirmed ? 0 : Math.max(own.provisionalMs, told.provisionalMs)
-    this.#floors = { confirmedMs, confirmedBy, provisionalMs }
-    return !isRejected && provisionalMs >= told.provisionalMs
+    const isOpen = this.#confirmedBy === 0
+    const isAccepted = isOpen || !isMinority(confirmedBy, this.#init.clusterSize())
+    if (isAccepted && confirmedMs > own.confirmedMs) this.#set({ confirmedMs, confirmedBy })
+    if (isOpen && provisionalMs > own.provisionalMs) this.#set({ provisionalMs })
+    return !this.#isAfter(Math.max(confirmedMs, provisionalMs), Math.max(this.ms, timeMs))
   }
 
   takeWrites(): StoreWrite[] {
-    if (this.#floors === this.#written) return []
-    this.#written = this.#floors
-    return [{ key, value: this.#floors }]
+    if (!this.#isChanged) return []
+    this.#isChanged = false
+    return [{ key, value: { ...this.#floors, sharedMs: this.#sharedMs } }]
   }
-}
 
-/** Two quorums of one cluster never differ that much. */
-function overrides(count: number, other: number): boolean {
-  return other > 0 && count >= 2 * other
+  #isAfter(floorMs: Millis, timeMs: Millis): boolean {
+    return floorMs > 0 && floorMs > timeMs + this.#init.toleranceMs
+  }
+
+  #set(change: Partial<Floors>): void {
+    this.#floors = { ...this.#floors, ...change }
+    this.#isChanged = true
+  }
 }

@@ -28,7 +28,7 @@ import type { ClockMessage, FloorMessage } from './message.ts'
 import { PeerClocks } from './peer-clocks.ts'
 import { ScheduleLag } from './schedule-lag.ts'
 import { Survey } from './survey.ts'
-import { TimeFloor } from './time-floor.ts'
+import { type Sharing, TimeFloor, type TimeFloorInit } from './time-floor.ts'
 
 /**
  * Every member that can be reached is heard by then: a probe a second, and some for links that have to be made first.
@@ -53,6 +53,8 @@ export interface TimekeeperInit {
   readonly isPresent: (member: MemberId) => boolean
   readonly present: () => readonly MemberId[]
   readonly presentCount: () => number
+  /** The members that this one probes. */
+  readonly subjects: () => readonly MemberId[]
   /** A joining node may not know the size of its cluster yet. */
   readonly isJoining: () => boolean
   /** False for releases before 0.3.0, which follow only the majority. */
@@ -113,14 +115,15 @@ export class Timekeeper {
     this.#init = init
     this.#toleranceMs = Math.floor(init.maxClockDriftMs / 2)
     this.#peers = new PeerClocks(this.#toleranceMs)
-    const { presentCount, isJoining, expected, shutDown } = init
-    this.#floor = new TimeFloor({
+    const { presentCount, isJoining, subjects, expected, shutDown } = init
+    const floorInit: TimeFloorInit = {
       toleranceMs: this.#toleranceMs,
       presentCount,
-      hasQuorum: () =>
-        !isJoining() && !isMinority(presentCount(), expected().length + shutDown().length),
-    })
-    this.#floor.restore(journal)
+      clusterSize: () => Math.max(presentCount(), expected().length + shutDown().length),
+      // A restarted node counts members as present until it has probed them.
+      knowsCluster: () => !isJoining() && subjects().every((member) => this.agreesWith(member)),
+    }
+    this.#floor = new TimeFloor(floorInit, journal)
   }
 
   get confirmedUpTo(): Millis | undefined {
@@ -134,9 +137,15 @@ export class Timekeeper {
 
   /** Returns what has to be written together with this step's records. */
   takeWrites(now: Millis): StoreWrite[] {
-    const isShared = (): boolean => this.#agreeing(now).length > 0
-    this.#floor.raise(Math.floor(this.time.at(now)), isShared, this.steadyTime(now))
+    this.#floor.raise(Math.floor(this.time.at(now)), () => this.#sharing(now), this.steadyTime(now))
     return this.#floor.takeWrites()
+  }
+
+  #sharing(now: Millis): Sharing {
+    const peers = this.#agreeing(now)
+    if (peers.length === 0) return 'alone'
+    const aheadMs = [this.machineAheadMs, ...peers.map(this.#init.machineAheadOf)]
+    return aheadMs.filter((ms) => ms >= 0).length >= 2 ? 'on-two-machines' : 'shared'
   }
 
   /** Begins a step: the core's `now` for the driver's. */
@@ -166,11 +175,12 @@ export class Timekeeper {
     this.#hasStarted = true
     this.#since = now
     this.#toldAheadMs = toldAheadMs
-    if (lastMs === undefined) return this.#floor.onTimeSet(this.steadyTime(now))
+    this.#floor.start(now)
+    if (lastMs === undefined) return this.#floor.unconfirm(this.steadyTime(now))
     this.#wasShared = true
     this.#doubtedUntil = now + aloneMs
     const isBehind = lastMs > now + this.#init.maxClockDriftMs
-    if (isBehind && this.#isMachineBelieved(lastMs, now)) return this.#floor.clear()
+    if (isBehind && this.#isMachineBelieved(lastMs, now)) return
     if (isBehind) this.time.offsetMs = lastMs - now
     else if (this.#isStillAhead(lastMs, now)) this.time.offsetMs = -toldAheadMs
     this.#lag.correct(-toldAheadMs)
@@ -283,7 +293,7 @@ export class Timekeeper {
     if (differs) this.#floor.onDisagreement(this.steadyTime(now))
     if (differs && this.#peers.isToBeTold(from, now)) {
       this.#tellAge(from, false, now, out)
-      if (this.#isBelowFloor(millisOf(exchange.clock))) this.#tellFloor(from, out)
+      if (this.#isBelowFloor(millisOf(exchange.clock))) this.#tellFloor(from, false, out)
     }
     const isUnchanged = (differs || this.isDoubted) && this.#compare(now) === 'unchanged'
     if (isUnchanged) this.#askOthers(now, out)
@@ -303,7 +313,8 @@ export class Timekeeper {
   }
 
   onFloor(from: MemberId, message: FloorMessage, now: Millis, out: EffectSink): void {
-    if (!this.#floor.merge(message)) this.#tellFloor(from, out)
+    const isAccepted = this.#floor.merge(message, this.time.at(now), this.steadyTime(now))
+    if (!isAccepted) this.#tellFloor(from, true, out)
     if (this.#nextLeapMs === 0 && this.#isBelowFloor(this.time.at(now)))
       this.#follow(this.#floor.ms - now, now)
     else this.#compare(now)
@@ -422,7 +433,7 @@ export class Timekeeper {
   #settleOn(offsetMs: Millis, now: Millis): void {
     if (this.#wasShared && !this.isDoubted) this.#noteSkipped(this.time.at(now), now + offsetMs)
     this.#doubtedUntil = undefined
-    this.#floor.onTimeSet(this.steadyTime(now))
+    this.#floor.unconfirm(this.steadyTime(now))
     this.#hasMoved = true
     if (offsetMs !== this.time.offsetMs) this.#since = now
     this.time.offsetMs = offsetMs
@@ -447,8 +458,8 @@ export class Timekeeper {
     this.#lag.leap(byMs)
   }
 
-  #tellFloor(to: MemberId, out: EffectSink): void {
-    out.push({ type: 'send', to, message: this.#floor.message })
+  #tellFloor(to: MemberId, isRejection: boolean, out: EffectSink): void {
+    out.push({ type: 'send', to, message: this.#floor.message(isRejection) })
   }
 
   #tellAge(to: MemberId, isReply: boolean, now: Millis, out: EffectSink): void {

@@ -98,16 +98,16 @@ for (const holder of 'ab')
     assertLaterWriteWins(agents, holder, 3 * second)
   })
 
-floors('a small cluster with later clocks does not move a large one', () => {
-  const agents = cluster('cdefg')
-  agents.network.partition([...'ab'], [...'cdefg'])
+floors('a small cluster with later clocks does not move a larger one', () => {
+  const agents = cluster('cde')
+  agents.network.partition([...'ab'], [...'cde'])
   for (const member of 'ab') agents.start(member, {}, errorMs)
   agents.advance(30 * second)
   write(agents, 'a', 'first')
   agents.network.healAll()
   agents.network.dial('a', 'c')
   agents.advance(60 * second)
-  for (const member of 'abcdefg') {
+  for (const member of 'abcde') {
     assert.ok(Math.abs(aheadMsOf(agents, member)) < second, member)
     assert.is(valueAt(agents, member), 'first', member)
   }
@@ -122,6 +122,63 @@ floors('one wrong clock moves nobody when all nodes restart', () => {
     agents.advance(30 * second)
     for (const member of 'abc') assert.ok(Math.abs(aheadMsOf(agents, member)) < second, member)
   }
+})
+
+function assertTimeIsRight(agents) {
+  for (const member of agents.network.running())
+    assert.ok(Math.abs(aheadMsOf(agents, member)) < second, member)
+}
+
+floors('a restarted pair does not take the members in its journal for a quorum', () => {
+  const members = [...'abcdefghijklmnopqrst']
+  const agents = cluster(members)
+  agents.advance(30 * second)
+  agents.network.partition([...'ab'], members.slice(2))
+  restart(agents, 'ab', errorMs)
+  agents.advance(40 * second)
+  write(agents, 'a', 'first')
+  agents.network.healAll()
+  agents.advance(30 * second)
+  assertTimeIsRight(agents)
+})
+
+floors('a node that has only followed a wrong clock does not back it', () => {
+  const agents = cluster('abcde')
+  for (const member of 'abcde') agents.powerOff(member)
+  restart(agents, 'a', errorMs)
+  agents.advance(15 * second)
+  restart(agents, 'b', 0)
+  agents.advance(30 * second)
+  write(agents, 'a', 'first')
+  restart(agents, 'cde', 0)
+  agents.advance(30 * second)
+  assertTimeIsRight(agents)
+})
+
+floors('a restart with a fixed clock drops the floor', () => {
+  const agents = withMinorityAhead()
+  agents.network.healAll()
+  restart(agents, 'abcde', 0)
+  agents.advance(30 * second)
+  assertTimeIsRight(agents)
+  assert.is(valueAt(agents, 'c'), 'first')
+})
+
+floors('a write that no peer has seen keeps its place after the clock is fixed', () => {
+  const agents = cluster('abc')
+  write(agents, 'c', 'first')
+  agents.powerOff('a')
+  agents.advance(60 * second)
+  agents.ask('c', { type: 'set-variables', changes: { y: 'earlier' }, copies: 2 })
+  agents.network.partition(['a'], [...'bc'])
+  restart(agents, 'a', errorMs)
+  agents.advance(30 * second)
+  agents.ask('a', { type: 'set-variables', changes: { y: 'later' }, copies: 1 })
+  agents.advance(second)
+  restart(agents, 'a', 0)
+  agents.network.healAll()
+  agents.advance(30 * second)
+  assert.is(agents.core('c').view().variable('y').value, 'later')
 })
 
 floors('nodes follow a majority of older agents, which have no floor', () => {
