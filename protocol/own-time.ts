@@ -38,7 +38,7 @@ export class OwnTime {
     const hasMoved = timekeeper.takeMove()
     if (timekeeper.isDoubted) return
     if (hasMoved) this.#onMoved(now, out)
-    if (replica.hasFutureRecords(now)) replica.rewriteFutureRecords(timekeeper.confirmedUpTo, now)
+    if (replica.hasFutureRecords(now)) replica.rewriteFutureRecords(timekeeper.sharedTime, now)
     const aheadMs = timekeeper.takeMachineChange()
     timekeeper.lookAtMachines(now)
     timekeeper.confirm(now)

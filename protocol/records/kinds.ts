@@ -27,6 +27,7 @@ import { areRecordsShared } from '../base/sharing.ts'
 import { accessTokenSchema } from './access-token.ts'
 import { allocationSchema, moveAllocationTimes } from './allocation.ts'
 import { conflictSchema } from './conflict.ts'
+import { correctionsSchema, moveCorrectionTimes } from './corrections.ts'
 import { deathsSchema, moveDeathTimes } from './deaths.ts'
 import {
   endSchema,
@@ -103,6 +104,12 @@ export const kinds = {
   kept: recordKind('kept/<member>', { writer: 'owner', body: keptSchema }),
   /** The member's old versions up to this stamp are gone, if their key has two newer ones. See protocol/trimmer.ts. */
   trim: recordKind('trim/<member>', { writer: 'stewards', body: object({ upTo: natural }, open) }),
+  /** The writes that the member has copied with earlier stamps. See protocol/replication/corrections.ts. */
+  corrections: recordKind('corrections/<member>/<slot>', {
+    writer: 'stewards',
+    body: correctionsSchema,
+    moveTimes: moveCorrectionTimes,
+  }),
   /** What somebody wants to run. */
   spec: recordKind('job/<job>/spec', {
     writer: 'people',

@@ -9,9 +9,11 @@
 import type { ClusterTime } from '../base/cluster-time.ts'
 import { type MemberId, type Millis, type Stamp, stampAt, stampsPerMs } from '../base/id.ts'
 import type { Value } from '../base/value.ts'
+import type { Correction } from '../records/corrections.ts'
 import { kindOf, kinds, ownerOf } from '../records/kinds.ts'
 import { standInKeyOf } from '../records/volume-stand-in.ts'
 import type { RecentWrites } from './conflicts/recent-writes.ts'
+import type { Corrections } from './corrections.ts'
 import type { RecordApplier } from './record-applier.ts'
 import type { RecordStorage } from './record-storage.ts'
 import type { RecordWriter } from './record-writer.ts'
@@ -36,8 +38,16 @@ export interface FutureRecordsInit {
   readonly storage: RecordStorage
   readonly tombstones: Tombstones
   readonly applier: RecordApplier
+  readonly corrections: Corrections
   readonly recent: RecentWrites
   readonly isPresent: (member: MemberId) => boolean
+}
+
+/** What the timekeeper knows about the time that has turned out to be ahead. See timekeeping/time-floor.ts. */
+export interface SharedTime {
+  /** Until then a peer had the same time, and may have stored the same records. */
+  readonly sharedMs: Millis
+  readonly confirmedUpTo: Millis | undefined
 }
 
 export class FutureRecords {
@@ -62,9 +72,9 @@ export class FutureRecords {
   /**
    * Drops all records from the future, writes again those that this member may write, and returns the new ones. The
    * owners of the others write theirs again themselves, and their volumes get stand-ins. If not all fit into this
-   * member's share, the authors that are present write theirs, too. `confirmedUpTo`: see timekeeping/time-floor.ts.
+   * member's share, the authors that are present write theirs, too.
    */
-  rewrite(confirmedUpTo: Millis | undefined, now: Millis): ReplicaRecord[] {
+  rewrite({ sharedMs, confirmedUpTo }: SharedTime, now: Millis): ReplicaRecord[] {
     const { self, map, writer, applier, time, isPresent } = this.#init
     const latest = this.#latestPossible(now)
     const dropped = applier.dropWhere(({ stamp }) => stamp > latest, now)
@@ -75,15 +85,36 @@ export class FutureRecords {
     this.#rewrittenAt = stampAt(time.at(now))
     if (confirmedUpTo !== undefined)
       this.#earliest = Math.min(Math.max(last, stampAt(confirmedUpTo)), this.#rewrittenAt)
-    const newDots = new Map<string, Dot>()
+    const copies = new Map<string, ReplicaRecord>()
     const writable = dropped.flatMap((record) =>
       (ownerOf(record.key) ?? self) === self ? record : standInFor(record),
     )
     const allFit = map.room.refusalOf(self, 'value', weightOfWrites(writable)) === undefined
-    return writable
+    const written = writable
       .filter(({ author }) => allFit || author === self || !isPresent(author))
       .sort(standInsFirst)
-      .flatMap((record) => this.#rewriteOne(record, newDots, now))
+      .flatMap((record) => this.#rewriteOne(record, copies, now))
+    const wasShared = stampAt(sharedMs) > latest || dropped.some(({ author }) => author !== self)
+    return wasShared ? [...this.#correct(dropped, copies, now), ...written] : written
+  }
+
+  /** An owner overrules its own originals when it sees them (record-applier.ts), so only shared keys need this. */
+  #correct(
+    dropped: readonly ReplicaRecord[],
+    copies: ReadonlyMap<string, ReplicaRecord>,
+    now: Millis,
+  ): ReplicaRecord[] {
+    const { writer, applier, storage, corrections } = this.#init
+    const all = dropped.flatMap((old): Correction[] => {
+      const copy = ownerOf(old.key) === undefined ? copies.get(dotName(old)) : undefined
+      return copy ? [{ original: dotOf(old), copy: dotOf(copy), stamp: copy.stamp }] : []
+    })
+    return corrections.writesFor(all).map(({ key, body }) => {
+      const record = writer.write(key, body, null, now)
+      applier.apply(record, now, true)
+      storage.put(record)
+      return record
+    })
   }
 
   /** Corrects the times in a body that this member's clock told while it was ahead. */
@@ -93,11 +124,15 @@ export class FutureRecords {
     return kindOf(key)?.moveTimes(body, (stamp) => this.#rightStamp(stamp, now)) ?? body
   }
 
-  /** `newDots`: for each record that was written again, by its old dot. */
-  #rewriteOne(old: ReplicaRecord, newDots: Map<string, Dot>, now: Millis): ReplicaRecord[] {
+  /** `copies`: each record that was written again, by its old dot. */
+  #rewriteOne(
+    old: ReplicaRecord,
+    copies: Map<string, ReplicaRecord>,
+    now: Millis,
+  ): ReplicaRecord[] {
     const { map, writer, storage, tombstones, applier } = this.#init
     const { key, shard } = old
-    const replaces = old.replaces && (newDots.get(dotName(old.replaces)) ?? old.replaces)
+    const replaces = old.replaces && dotOf(copies.get(dotName(old.replaces)) ?? old.replaces)
     const body = this.withRightTimes(key, old.body, now)
     const record = writer.writeAt(this.#newStamp(old, replaces, now), {
       key,
@@ -105,7 +140,7 @@ export class FutureRecords {
       replaces,
       shard,
     })
-    newDots.set(dotName(old), dotOf(record))
+    copies.set(dotName(old), record)
     if (map.covers(record, tombstones.expiredUpTo(now))) return []
     applier.apply(record, now, true)
     storage.put(record)

@@ -19,6 +19,7 @@ import type { ContextExchange } from './context/context-exchange.ts'
 import type { Notices } from './context/notices.ts'
 import type { Proofs } from './context/proofs.ts'
 import { readsContext } from './context/support.ts'
+import type { Corrections } from './corrections.ts'
 import type { DiskCheck } from './disk-check.ts'
 import type { GossipQueue } from './gossip-queue.ts'
 import { journaledRecords } from './journaled-records.ts'
@@ -55,6 +56,7 @@ export interface RecordApplierInit {
   readonly proofs: Proofs
   readonly notices: Notices
   readonly exchange: ContextExchange
+  readonly corrections: Corrections
   readonly disk: DiskCheck
   readonly recent: RecentWrites
   readonly witness: Witness
@@ -90,8 +92,10 @@ export class RecordApplier {
   /** Takes in the records of the journal. Nothing has expired yet, since nobody has told us the time. */
   replay(entries: Iterable<StoreWrite>): void {
     const { map, writer, tombstones } = this.#init
+    let hasCorrections = false
     for (const stored of journaledRecords(entries)) {
       const record = inReadForm(stored)
+      hasCorrections ||= kinds.corrections.isKindOf(record.key)
       writer.observe(record)
       if (map.covers(record, nothingExpired)) {
         this.discard(record)
@@ -100,12 +104,14 @@ export class RecordApplier {
       this.#dropPushedOut(map.join(this.#init.asHeld(record), nothingExpired))
       tombstones.watch(map.get(record.key)!, 0)
     }
+    if (hasCorrections) this.#applyCorrections(0)
   }
 
   /** Takes in a record that is to be believed. `isAutomatic`: this member wrote it, and no client asked for it. */
   apply(record: ReplicaRecord, now: Millis, isAutomatic = false): void {
     const { map, writer, log, tombstones } = this.#init
     writer.observe(record)
+    this.#dropYieldingTo(record, now)
     const held = this.#init.asHeld(record)
     this.#init.onApplying(held, isAutomatic, now)
     this.#dropPushedOut(map.join(held, tombstones.expiredUpTo(now)))
@@ -116,6 +122,26 @@ export class RecordApplier {
       this.#init.proofs.noteSuperseded(entry.versions[i]!)
     if (record.shard === undefined) log.add(record.key)
     this.#changed.add(record.key)
+    if (kinds.corrections.isKindOf(record.key)) this.#applyCorrections(now)
+  }
+
+  #applyCorrections(now: Millis): void {
+    const { corrections, recent } = this.#init
+    corrections.reload()
+    const dropped = this.dropWhere((held) => corrections.successorOf(held) !== undefined, now)
+    for (const record of dropped) recent.unwatch(record)
+  }
+
+  /** Drops the corrected originals that the record makes obsolete. `isBelieved` is asked only if there are any. */
+  #dropYieldingTo(record: ReplicaRecord, now: Millis, isBelieved = (): boolean => true): void {
+    const { map, corrections, tombstones, recent } = this.#init
+    if (corrections.isEmpty) return
+    const yields = (held: ReplicaRecord): boolean => corrections.yieldsTo(held, record)
+    if (!map.get(record.key)?.versions.some(yields) || !isBelieved()) return
+    for (const dropped of map.removeFrom(record.key, yields, tombstones.expiredUpTo(now))) {
+      recent.unwatch(dropped)
+      this.#onRemoved(dropped, now)
+    }
   }
 
   /** Moves a superseded record, which the map does not hold, from the disk into the causal context. */
@@ -149,7 +175,7 @@ export class RecordApplier {
     voucher: MemberId | null = null,
     obsolete: Superseded['writes'] = [],
   ): Received {
-    const { self, map, storage, tombstones, proofs, notices, disk } = this.#init
+    const { self, map, storage, tombstones, proofs, notices, disk, corrections } = this.#init
     const expiredUpTo = tombstones.expiredUpTo(now)
     const joined: ReplicaRecord[] = []
     const handBack: ReplicaRecord[] = []
@@ -167,6 +193,12 @@ export class RecordApplier {
     for (const sent of records) {
       if (sent.author === self && disk.isEvidence(sent) && this.#isBelieved(from, sent, null, now))
         disk.onRolledBack(now)
+      const successor = corrections.successorOf(sent)
+      if (successor !== undefined) {
+        handBack.push(successor)
+        continue
+      }
+      this.#dropYieldingTo(sent, now, () => this.#isBelieved(from, sent, voucher, now, enoughRoom))
       if (map.covers(sent, expiredUpTo)) {
         handBack.push(
           ...this.#expiredDeletionOf(sent, expiredUpTo),

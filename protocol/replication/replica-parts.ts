@@ -15,6 +15,7 @@ import { CausalContext } from './context/causal-context.ts'
 import { ContextExchange } from './context/context-exchange.ts'
 import { Notices } from './context/notices.ts'
 import { Proofs } from './context/proofs.ts'
+import { Corrections } from './corrections.ts'
 import { DiskCheck } from './disk-check.ts'
 import { FutureRecords } from './future-records.ts'
 import { GossipQueue } from './gossip-queue.ts'
@@ -106,9 +107,11 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     exchange: new ContextExchange(common),
     disk: new DiskCheck({ ...common, epoch }),
   }
+  const corrections = new Corrections(self, map)
   const applier = new RecordApplier({
     ...common,
     ...history,
+    corrections,
     seal,
     log,
     gossip,
@@ -120,7 +123,13 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
       witness.onApplying(record, now)
     },
   })
-  const futureRecords = new FutureRecords({ ...common, maxClockDriftMs, applier, isPresent })
+  const futureRecords = new FutureRecords({
+    ...common,
+    maxClockDriftMs,
+    applier,
+    corrections,
+    isPresent,
+  })
   const antiEntropy = new AntiEntropy({
     ...common,
     random,

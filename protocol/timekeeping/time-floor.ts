@@ -1,7 +1,7 @@
 /**
- * The time below which the cluster must not step back. A step back rewrites the records that are then in the future.
- * If a node that is down holds an original, that original later wins against newer writes. So each node remembers the
- * time of its last write to disk while a peer had the same time. That floor overrides a majority of earlier clocks.
+ * The time below which the cluster must not step back. A step back drops or rewrites the records that are then in the
+ * future, and nodes that are down miss it. So each node remembers the time of its last write to disk while a peer had
+ * the same time. That floor overrides a majority of earlier clocks.
  *
  * A wrong floor would move the cluster forward for good, so there are three guards:
  * - A floor is *confirmed* if a quorum has had that time. Otherwise it is *provisional*, and needs two machines whose
@@ -41,10 +41,10 @@ export class TimeFloor {
    * than this.
    */
   confirmedUpTo: Millis | undefined
+  /** The time of the last write to disk while a peer had that time. */
+  sharedMs: Millis = 0
   readonly #init: TimeFloorInit
   #floors: Floors = { confirmedMs: 0, confirmedBy: 0, provisionalMs: 0 }
-  /** The time of the last write to disk while a peer had that time. */
-  #sharedMs: Millis = 0
   #isChanged = false
   /** The most nodes that were present while a quorum had this node's current time. 0 if none had it. */
   #confirmedBy = 0
@@ -58,7 +58,7 @@ export class TimeFloor {
     if (!read.ok) return
     const { confirmedMs, confirmedBy, provisionalMs, sharedMs } = read.value
     this.#floors = { confirmedMs, confirmedBy, provisionalMs }
-    this.#sharedMs = sharedMs
+    this.sharedMs = sharedMs
     if (sharedMs > confirmedMs) this.confirmedUpTo = confirmedMs + init.toleranceMs
   }
 
@@ -105,15 +105,15 @@ export class TimeFloor {
   /** Call it before records are written. */
   raise(timeMs: Millis, sharingOf: () => Sharing, steadyNow: Millis): void {
     const confirmedBy = this.#confirmedBy
-    if (confirmedBy === 0 && steadyNow < this.#steadyAt) return
-    const heldMs = confirmedBy > 0 ? this.#floors.confirmedMs : this.#sharedMs
+    const heldMs = confirmedBy > 0 ? this.#floors.confirmedMs : this.sharedMs
     if (Math.abs(timeMs - heldMs) < this.#init.toleranceMs / 3) return
     const sharing = sharingOf()
     if (sharing === 'alone') return
-    this.#sharedMs = timeMs
+    this.sharedMs = timeMs
     this.#isChanged = true
     if (confirmedBy > 0) this.#set({ confirmedMs: timeMs, confirmedBy, provisionalMs: 0 })
-    else if (sharing === 'on-two-machines') this.#set({ provisionalMs: timeMs })
+    else if (sharing === 'on-two-machines' && steadyNow >= this.#steadyAt)
+      this.#set({ provisionalMs: timeMs })
   }
 
   /** Takes over a peer's floors. Returns false if it rejects one that is after this node's time. */
@@ -135,7 +135,7 @@ export class TimeFloor {
   takeWrites(): StoreWrite[] {
     if (!this.#isChanged) return []
     this.#isChanged = false
-    return [{ key, value: { ...this.#floors, sharedMs: this.#sharedMs } }]
+    return [{ key, value: { ...this.#floors, sharedMs: this.sharedMs } }]
   }
 
   #isAfter(floorMs: Millis, timeMs: Millis): boolean {

@@ -126,8 +126,8 @@ export class Timekeeper {
     this.#floor = new TimeFloor(floorInit, journal)
   }
 
-  get confirmedUpTo(): Millis | undefined {
-    return this.#floor.confirmedUpTo
+  get sharedTime(): Pick<TimeFloor, 'sharedMs' | 'confirmedUpTo'> {
+    return this.#floor
   }
 
   /** Call it in each step that settles, once the time is known. */
