@@ -358,8 +358,6 @@ export class MemberCore implements Core {
         return this.#onEnvelope(from, message, now, out)
       case 'clock':
         return timekeeper.onMessage(from, message, now, out)
-      case 'time-floor':
-        return timekeeper.onFloor(from, message, now, out)
       default:
         return membership.onMessage(from, message, now, out)
     }
@@ -432,12 +430,11 @@ export class MemberCore implements Core {
 
   /** All writes of the step are one effect, the first of its list. */
   #persist(now: Millis, sink: EffectSink): void {
-    const { replica, memberJournal, placement, coordinator, timekeeper } = this.parts
+    const { replica, memberJournal, placement, coordinator } = this.parts
     const persist = replica.flush(!replica.storageFailed || this.#out.every(isUnconditional))
     const ballot = placement.strictSlots.acceptor.takeWrite()
     const votes = coordinator.acceptor.takeWrites()
     const others = memberJournal.take(persist !== undefined, now)
-    if (persist !== undefined) others.push(...timekeeper.takeWrites(now))
     if (ballot !== undefined) others.push(ballot)
     others.push(...placement.strictSlots.oldDisk.takeWrites())
     others.push(...votes, ...placement.host.allocations.pinned.takeWrites())

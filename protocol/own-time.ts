@@ -38,10 +38,9 @@ export class OwnTime {
     const hasMoved = timekeeper.takeMove()
     if (timekeeper.isDoubted) return
     if (hasMoved) this.#onMoved(now, out)
-    if (replica.hasFutureRecords(now)) replica.rewriteFutureRecords(timekeeper.sharedTime, now)
+    if (replica.hasFutureRecords(now)) replica.rewriteFutureRecords(now)
     const aheadMs = timekeeper.takeMachineChange()
     timekeeper.lookAtMachines(now)
-    timekeeper.confirm(now)
     if (aheadMs === undefined) return
     this.#node.setClock(aheadMs, now)
     const notification = { type: 'clock-changed', member: replica.self, aheadMs } as const

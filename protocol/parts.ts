@@ -92,14 +92,13 @@ export function createParts(
   const random = new Random(init.seed)
   const { self, seal } = init
   const epoch = new Epoch(journal)
-  const later = () => ({ membership, replica, placement, joining })
-  const timekeeper: Timekeeper = createTimekeeper(init, journal, later)
+  const timekeeper: Timekeeper = createTimekeeper(init, () => ({ membership, replica, placement }))
   const made = { epoch, random, hooks, journal, timekeeper, maps }
   const onAck: MembershipHooks['onAck'] = (from, ack, askedAt, now, out) => {
     timekeeper.onAck(from, ack, askedAt, now, out)
     if (askedAt !== undefined) placement.strictSlots.onAnswered(from, askedAt, now)
   }
-  const recorded: RecordedMembers = recordedMembers(later)
+  const recorded: RecordedMembers = recordedMembers(() => ({ membership, replica, placement }))
   const membership = createMembership(init, { ...made, rings, onAck, recorded })
   const replica = createReplica(init, { ...made, membership }, () => joining.isActive)
   const joining: Joining = createJoining(init, { hooks, membership, replica })
@@ -257,8 +256,7 @@ function createCoordinator(
 /** The timekeeper is made before the parts that it reads. */
 function createTimekeeper(
   { config, self }: CoreInit,
-  journal: readonly StoreWrite[],
-  parts: () => Pick<Parts, 'membership' | 'replica' | 'placement' | 'joining'>,
+  parts: () => Pick<Parts, 'membership' | 'replica' | 'placement'>,
 ): Timekeeper {
   const stateOf: Membership['stateOf'] = (member) => parts().membership.stateOf(member)
   const machineAheadOf = (member: MemberId): Millis =>
@@ -269,17 +267,9 @@ function createTimekeeper(
   const expected = (): MemberId[] => expectedMembers(facts, nodes())
   return new Timekeeper({
     self,
-    journal,
     maxClockDriftMs: config.maxClockDriftMs,
     isPresent: (member) => isPresent(stateOf(member)),
     present: () => parts().membership.census.present(),
-    presentCount: () => parts().membership.census.presentCount,
-    subjects: () => parts().membership.parts.around.subjects(),
-    isJoining: () => parts().joining.isActive,
-    readsFloors: (member) => {
-      const node = parts().placement.inventory.node(member)
-      return node === undefined || node.hasCausalContext === true
-    },
     probe: (member, now, out) => parts().membership.watch.askOnce(member, now, out),
     isLone: () => parts().membership.census.size <= 1 && expected().length <= 1,
     machinesAhead: () => {

@@ -172,9 +172,11 @@ export const limits = {
   /** Beyond this size of one member's conflict records, a new one does not keep the value that lost. */
   conflictBytes: 2 * mib,
   /** A node keeps so many records with the IDs of writes that it has copied after the time stepped back. */
-  correctionRecords: 64,
-  /** 128 × 350 B = 44 KiB. */
-  correctionsPerRecord: 128,
+  correctionRecords: 128,
+  /** 64 × 560 B = 35 KiB. */
+  correctionsPerRecord: 64,
+  /** 256 × 80 B = 20 KiB. */
+  correctedAuthors: 256,
   /** Conflict records that a member writes at once. The next round follows a second later. */
   conflictsPerRound: 64,
 

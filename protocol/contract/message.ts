@@ -12,7 +12,7 @@ import type { VoterMessage } from '../placement/strict/message.ts'
 import type { ReplicationMessage } from '../replication/message.ts'
 import type { ReplicaRecord } from '../replication/store/record.ts'
 import type { ShardMessage } from '../shards/message.ts'
-import type { ClockMessage, FloorMessage } from '../timekeeping/message.ts'
+import type { ClockMessage } from '../timekeeping/message.ts'
 import type { AggregationMessage } from './aggregation.ts'
 import type { CoordinationMessage, WriteBatch } from './coordination.ts'
 import type { Envelope } from './forwarding.ts'
@@ -25,7 +25,6 @@ export type Message =
   | CoordinationMessage
   | WriteBatch
   | ClockMessage
-  | FloorMessage
   | AggregationMessage
   | ShardMessage
   | Envelope

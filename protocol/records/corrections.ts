@@ -1,25 +1,36 @@
 /** The writes that a node has copied with earlier stamps. See replication/corrections.ts. */
 import { limits } from '../base/limits.ts'
-import { type Infer, list, natural, object, text } from '../base/schema.ts'
+import { dictionary, type Infer, list, natural, object, text } from '../base/schema.ts'
 import type { Moved } from './moved-times.ts'
 
-const dotSchema = object({ author: text({ min: 1, max: limits.memberIdLength }), counter: natural })
-
-const correctionSchema = object({
-  original: dotSchema,
-  copy: dotSchema,
-  /** The stamp of the copy. */
+const writeSchema = object({
+  author: text({ min: 1, max: limits.memberIdLength }),
+  counter: natural,
   stamp: natural,
 })
 
+const correctionSchema = object({
+  key: text({ min: 1, max: limits.keyLength }),
+  original: writeSchema,
+  copy: writeSchema,
+})
+
 export const correctionsSchema = object(
-  { writes: list(correctionSchema, limits.correctionsPerRecord) },
+  {
+    writes: list(correctionSchema, limits.correctionsPerRecord),
+    /** For each author, the last counter that it is known to have used in the wrong time. */
+    counters: dictionary(natural, limits.correctedAuthors),
+  },
   { keepUnknown: true },
 )
 
 export type Correction = Infer<typeof correctionSchema>
-type CorrectionsBody = Infer<typeof correctionsSchema>
+export type CorrectionsBody = Infer<typeof correctionsSchema>
 
 export function moveCorrectionTimes(body: CorrectionsBody, moved: Moved): CorrectionsBody {
-  return { ...body, writes: body.writes.map((each) => ({ ...each, stamp: moved(each.stamp) })) }
+  const writes = body.writes.map((each) => ({
+    ...each,
+    copy: { ...each.copy, stamp: moved(each.copy.stamp) },
+  }))
+  return { ...body, writes }
 }

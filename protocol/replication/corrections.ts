@@ -3,75 +3,131 @@
  * that is down keeps the originals. Once the time has caught up, an original would win against its copy, and against
  * the writes that have replaced the copy.
  *
- * So the copying node publishes corrections: the ID of each original, and the stamp of its copy. An original is
- * obsolete as soon as its key has another write with at least that stamp. Without one it stays, so a lost copy loses
- * no data. If several nodes have copied a record, the later copies are treated like the original.
+ * So the copying node publishes a correction for each copy. It covers the original, the key's earlier writes from the
+ * wrong time, and later copies that other nodes make of those. Such a record is obsolete as soon as its key has another
+ * write that is not before the copy. Without one it stays, so a lost copy loses no data.
  */
 import type { MemberId, Stamp } from '../base/id.ts'
 import { limits } from '../base/limits.ts'
 import { SparseMap } from '../base/sparse.ts'
-import type { Value } from '../base/value.ts'
-import type { Correction } from '../records/corrections.ts'
-import { kinds } from '../records/kinds.ts'
+import type { Correction, CorrectionsBody } from '../records/corrections.ts'
+import { isNodeStatus, kinds } from '../records/kinds.ts'
+import { type CausalContext, secondOf } from './context/causal-context.ts'
+import { authorHash } from './context/range.ts'
 import { readsContext } from './context/support.ts'
-import { dotName, type ReplicaRecord } from './store/record.ts'
+import { isSameDot, type ReplicaRecord, type Stamped } from './store/record.ts'
 import type { RecordMap } from './store/record-map.ts'
 
+export interface CorrectionsInit {
+  readonly self: MemberId
+  readonly map: RecordMap
+  readonly context: CausalContext
+}
+
+type Counters = CorrectionsBody['counters']
+
+interface Rule extends Correction {
+  readonly counters: Counters
+}
+
 export class Corrections {
-  readonly #self: MemberId
-  readonly #map: RecordMap
-  /** The stamp of the earliest copy, by the IDs of the original and of later copies. */
-  readonly #stamps = new SparseMap<string, Stamp>()
+  readonly #init: CorrectionsInit
+  /** By key. The earliest copy comes first. */
+  readonly #rules = new SparseMap<string, readonly Rule[]>()
 
-  constructor(self: MemberId, map: RecordMap) {
-    this.#self = self
-    this.#map = map
-  }
-
-  get isEmpty(): boolean {
-    return this.#stamps.size === 0
+  constructor(init: CorrectionsInit) {
+    this.#init = init
   }
 
   /** Reads all corrections again. It looks at all keys. */
   reload(): void {
-    const [map, stamps] = [this.#map, this.#stamps]
-    const all = map
-      .scanKeys(kinds.corrections.prefix)
-      .flatMap((key) => kinds.corrections.read(map.get(key)!.versions[0]!.body)?.writes ?? [])
-    stamps.clear()
-    for (const { original, copy, stamp } of all.sort((a, b) => a.stamp - b.stamp)) {
-      const earliest = stamps.get(dotName(original)) ?? stamp
-      stamps.set(dotName(original), earliest)
-      if (stamp > earliest) stamps.set(dotName(copy), earliest)
-    }
+    const { map } = this.#init
+    const rules = map.scanKeys(kinds.corrections.prefix).flatMap((key): Rule[] => {
+      const body = kinds.corrections.read(map.get(key)!.versions[0]!.body)
+      return body?.writes.map((write) => ({ ...write, counters: body.counters })) ?? []
+    })
+    rules.sort((a, b) => a.copy.stamp - b.copy.stamp)
+    this.#rules.clear()
+    for (const [key, ofKey] of Map.groupBy(rules, (rule) => rule.key)) this.#rules.set(key, ofKey)
+  }
+
+  /** Returns the earliest copy that takes the record's place. Undefined if no correction covers the record. */
+  copyOf(record: ReplicaRecord): Stamped | undefined {
+    const rules = this.#rules.get(record.key)
+    if (rules === undefined) return undefined
+    const source = rules.find(({ copy }) => isSameDot(copy, record))?.original ?? record
+    return rules.find(
+      ({ original, copy, counters }) =>
+        record.stamp > copy.stamp &&
+        source.stamp <= original.stamp &&
+        source.counter <= (counters[source.author] ?? 0),
+    )?.copy
   }
 
   /** Whether `other`, a record of the same key, makes the record obsolete. */
   yieldsTo(record: ReplicaRecord, other: ReplicaRecord): boolean {
-    const stamp = this.#stamps.get(dotName(record))
-    return stamp !== undefined && other.stamp >= stamp && !this.#stamps.has(dotName(other))
+    const copy = this.copyOf(record)
+    return copy !== undefined && other.stamp >= copy.stamp && this.copyOf(other) === undefined
   }
 
   /** Returns a held record that makes the record obsolete. */
   successorOf(record: ReplicaRecord): ReplicaRecord | undefined {
-    if (this.isEmpty) return undefined
-    return this.#map.get(record.key)?.versions.find((held) => this.yieldsTo(record, held))
+    if (!this.#rules.has(record.key)) return undefined
+    return this.#init.map.get(record.key)?.versions.find((held) => this.yieldsTo(record, held))
+  }
+
+  /** Whether the record makes a held one obsolete. */
+  displacesAny(record: ReplicaRecord): boolean {
+    if (!this.#rules.has(record.key)) return false
+    const versions = this.#init.map.get(record.key)?.versions ?? []
+    return versions.some((held) => this.yieldsTo(held, record))
   }
 
   /**
-   * Returns the keys and bodies that publish the corrections. They replace this node's oldest ones. An agent before
-   * 0.3.0 would keep the originals and never agree with the others, so there are none while one is known.
+   * Returns the keys and bodies that publish the corrections. They replace this node's oldest ones. `dropped` are the
+   * records after `latest`. An agent before 0.3.0 would keep the originals and never agree with the others, so there
+   * are no corrections while one is known.
    */
-  writesFor(corrections: readonly Correction[]): { key: string; body: Value }[] {
-    const map = this.#map
-    const members = map.scanKeys(kinds.node.prefix).map((key) => kinds.node.idsOf(key)[0])
-    if (!members.every((member) => readsContext(map, member))) return []
+  writesFor(
+    corrections: readonly Correction[],
+    dropped: readonly ReplicaRecord[],
+    latest: Stamp,
+  ): { key: string; body: CorrectionsBody }[] {
+    const { self, map } = this.#init
+    const nodes = map.scanKeys(kinds.node.prefix).map((key) => kinds.node.idsOf(key)[0])
+    const members = [...new Set([self, ...nodes, ...dropped.map(({ author }) => author)])]
+    if (members.length === 1 || !members.every((member) => readsContext(map, member))) return []
+    const counters = this.#countersOf(members, dropped, latest)
     const size = limits.correctionsPerRecord
     const stampOf = (key: string): Stamp => map.get(key)?.versions[0]?.stamp ?? 0
-    return Array.from({ length: limits.correctionRecords }, (_, i) => `${i}`)
-      .map((slot) => kinds.corrections.key(this.#self, slot))
+    return Array.from({ length: limits.correctionRecords }, (_, slot) =>
+      kinds.corrections.key(self, `${slot}`),
+    )
       .sort((a, b) => stampOf(a) - stampOf(b))
       .slice(0, Math.ceil(corrections.length / size))
-      .map((key, i) => ({ key, body: { writes: corrections.slice(i * size, (i + 1) * size) } }))
+      .map((key, i) => ({
+        key,
+        body: { writes: corrections.slice(i * size, (i + 1) * size), counters },
+      }))
+  }
+
+  /** The writes that were replaced in the wrong time are only in the causal context. */
+  #countersOf(
+    members: readonly MemberId[],
+    dropped: readonly ReplicaRecord[],
+    latest: Stamp,
+  ): Counters {
+    const counters = new Map<MemberId, number>()
+    const note = (author: MemberId, counter: number): void => {
+      counters.set(author, Math.max(counter, counters.get(author) ?? 0))
+    }
+    for (const { key, author, counter, replaces } of dropped) {
+      if (!isNodeStatus(key)) note(author, counter)
+      if (replaces !== null) note(replaces.author, replaces.counter)
+    }
+    const byHash = new Map(members.map((member) => [authorHash(member), member]))
+    for (const { author, to, until } of this.#init.context.slice(undefined, Infinity))
+      if (until >= secondOf(latest) && byHash.has(author)) note(byHash.get(author)!, to)
+    return Object.fromEntries([...counters].slice(0, limits.correctedAuthors))
   }
 }

@@ -3,7 +3,7 @@
  * several members alike. Nobody else would take them for as long as the clock was ahead. Once the right time is
  * known, this member writes its own ones again, each with a stamp just behind that of the version it replaced. So a
  * record wins against what its author saw and loses to whatever was written since, and a job that others have deleted
- * meanwhile does not come back.
+ * meanwhile does not come back. Corrections (corrections.ts) make the originals on other nodes lose.
  */
 
 import type { ClusterTime } from '../base/cluster-time.ts'
@@ -24,6 +24,7 @@ import {
   dotOf,
   isSameDot,
   type ReplicaRecord,
+  type Stamped,
 } from './store/record.ts'
 import type { RecordMap } from './store/record-map.ts'
 import { weightOfWrites } from './store/room.ts'
@@ -43,22 +44,10 @@ export interface FutureRecordsInit {
   readonly isPresent: (member: MemberId) => boolean
 }
 
-/** What the timekeeper knows about the time that has turned out to be ahead. See timekeeping/time-floor.ts. */
-export interface SharedTime {
-  /** Until then a peer had the same time, and may have stored the same records. */
-  readonly sharedMs: Millis
-  readonly confirmedUpTo: Millis | undefined
-}
-
 export class FutureRecords {
   readonly #init: FutureRecordsInit
   /** The time of the last rewrite. */
   #rewrittenAt: Stamp | undefined
-  /**
-   * Set if a peer may have rewritten the records of an earlier life too. A client may have replaced those copies since,
-   * so ours get this stamp, which is as early as possible.
-   */
-  #earliest: Stamp | undefined
 
   constructor(init: FutureRecordsInit) {
     this.#init = init
@@ -74,7 +63,7 @@ export class FutureRecords {
    * owners of the others write theirs again themselves, and their volumes get stand-ins. If not all fit into this
    * member's share, the authors that are present write theirs, too.
    */
-  rewrite({ sharedMs, confirmedUpTo }: SharedTime, now: Millis): ReplicaRecord[] {
+  rewrite(now: Millis): ReplicaRecord[] {
     const { self, map, writer, applier, time, isPresent } = this.#init
     const latest = this.#latestPossible(now)
     const dropped = applier.dropWhere(({ stamp }) => stamp > latest, now)
@@ -83,8 +72,6 @@ export class FutureRecords {
     for (const { stamp } of map.records()) last = Math.max(last, stamp)
     writer.returnTo(last)
     this.#rewrittenAt = stampAt(time.at(now))
-    if (confirmedUpTo !== undefined)
-      this.#earliest = Math.min(Math.max(last, stampAt(confirmedUpTo)), this.#rewrittenAt)
     const copies = new Map<string, ReplicaRecord>()
     const writable = dropped.flatMap((record) =>
       (ownerOf(record.key) ?? self) === self ? record : standInFor(record),
@@ -94,8 +81,7 @@ export class FutureRecords {
       .filter(({ author }) => allFit || author === self || !isPresent(author))
       .sort(standInsFirst)
       .flatMap((record) => this.#rewriteOne(record, copies, now))
-    const wasShared = stampAt(sharedMs) > latest || dropped.some(({ author }) => author !== self)
-    return wasShared ? [...this.#correct(dropped, copies, now), ...written] : written
+    return [...this.#correct(dropped, copies, now), ...written]
   }
 
   /** An owner overrules its own originals when it sees them (record-applier.ts), so only shared keys need this. */
@@ -107,9 +93,9 @@ export class FutureRecords {
     const { writer, applier, storage, corrections } = this.#init
     const all = dropped.flatMap((old): Correction[] => {
       const copy = ownerOf(old.key) === undefined ? copies.get(dotName(old)) : undefined
-      return copy ? [{ original: dotOf(old), copy: dotOf(copy), stamp: copy.stamp }] : []
+      return copy ? [{ key: old.key, original: stampedOf(old), copy: stampedOf(copy) }] : []
     })
-    return corrections.writesFor(all).map(({ key, body }) => {
+    return corrections.writesFor(all, dropped, this.#latestPossible(now)).map(({ key, body }) => {
       const record = writer.write(key, body, null, now)
       applier.apply(record, now, true)
       storage.put(record)
@@ -154,9 +140,6 @@ export class FutureRecords {
     const versions = map.get(key)?.versions ?? []
     const isReplaced = (held: ReplicaRecord) => replaces !== null && isSameDot(held, replaces)
     const before = versions.find(isReplaced) ?? versions[0]
-    const isOfEarlierLife = stamp < (writer.firstStamp ?? Infinity)
-    if (isOfEarlierLife && this.#earliest !== undefined)
-      return before === undefined ? this.#earliest : before.stamp + 1
     if (before === undefined) return this.#rightStamp(stamp, now)
     return Math.max(before.stamp + 1, this.#movedBack(stamp, now) ?? 0)
   }
@@ -166,7 +149,10 @@ export class FutureRecords {
     return this.#movedBack(stamp, now) ?? this.#rewrittenAt ?? stampAt(this.#init.time.at(now))
   }
 
-  /** The stamp less what our clock is ahead. Undefined if that is still in the future. */
+  /**
+   * The stamp less what our clock is ahead. Undefined if it is from an earlier life: nobody knows how far the clock was
+   * ahead then.
+   */
   #movedBack(stamp: Stamp, now: Millis): Stamp | undefined {
     const moved = stamp + this.#init.time.offsetMs * stampsPerMs
     return moved <= this.#latestPossible(now) ? moved : undefined
@@ -176,6 +162,10 @@ export class FutureRecords {
   #latestPossible(now: Millis): Stamp {
     return stampAt(this.#init.time.at(now) + this.#init.maxClockDriftMs)
   }
+}
+
+function stampedOf({ author, counter, stamp }: ReplicaRecord): Stamped {
+  return { author, counter, stamp }
 }
 
 function standInFor(record: ReplicaRecord): ReplicaRecord[] {

@@ -31,6 +31,7 @@ import {
   compareRecords,
   type Dot,
   dotName,
+  dotOf,
   inReadForm,
   isSameDot,
   type ReplicaRecord,
@@ -132,16 +133,38 @@ export class RecordApplier {
     for (const record of dropped) recent.unwatch(record)
   }
 
-  /** Drops the corrected originals that the record makes obsolete. `isBelieved` is asked only if there are any. */
-  #dropYieldingTo(record: ReplicaRecord, now: Millis, isBelieved = (): boolean => true): void {
+  #dropYieldingTo(record: ReplicaRecord, now: Millis): void {
     const { map, corrections, tombstones, recent } = this.#init
-    if (corrections.isEmpty) return
+    if (!corrections.displacesAny(record)) return
     const yields = (held: ReplicaRecord): boolean => corrections.yieldsTo(held, record)
-    if (!map.get(record.key)?.versions.some(yields) || !isBelieved()) return
     for (const dropped of map.removeFrom(record.key, yields, tombstones.expiredUpTo(now))) {
       recent.unwatch(dropped)
       this.#onRemoved(dropped, now)
     }
+  }
+
+  /** Applies corrections.ts to a record that another member sent. Returns true if nothing is left to do with it. */
+  #correct(from: MemberId, sent: ReplicaRecord, voucher: MemberId | null, now: Millis): boolean {
+    const { corrections, proofs, notices, tombstones, writer, storage, gossip } = this.#init
+    const { key, stamp, body, shard } = sent
+    const copy = corrections.copyOf(sent)
+    if (copy !== undefined) {
+      if (corrections.successorOf(sent) !== undefined) return true
+      // The copy was deleted, and the tombstone has expired.
+      const isDeleted = copy.stamp <= tombstones.expiredUpTo(now) && proofs.isSuperseded(key, copy)
+      if (isDeleted) notices.add(from, key, sent, now)
+      return isDeleted
+    }
+    if (!corrections.displacesAny(sent) || !this.#isBelieved(from, sent, voucher, now, enoughRoom))
+      return false
+    this.#dropYieldingTo(sent, now)
+    if (!proofs.isSuperseded(key, sent)) return false
+    // The obsolete record came before its correction, and pushed this one out. Only a new ID escapes that proof.
+    const again = writer.writeAt(stamp + 1, { key, body, replaces: dotOf(sent), shard })
+    this.apply(again, now, true)
+    storage.put(again)
+    gossip.add(again, now)
+    return true
   }
 
   /** Moves a superseded record, which the map does not hold, from the disk into the causal context. */
@@ -175,7 +198,7 @@ export class RecordApplier {
     voucher: MemberId | null = null,
     obsolete: Superseded['writes'] = [],
   ): Received {
-    const { self, map, storage, tombstones, proofs, notices, disk, corrections } = this.#init
+    const { self, map, storage, tombstones, proofs, notices, disk } = this.#init
     const expiredUpTo = tombstones.expiredUpTo(now)
     const joined: ReplicaRecord[] = []
     const handBack: ReplicaRecord[] = []
@@ -193,12 +216,7 @@ export class RecordApplier {
     for (const sent of records) {
       if (sent.author === self && disk.isEvidence(sent) && this.#isBelieved(from, sent, null, now))
         disk.onRolledBack(now)
-      const successor = corrections.successorOf(sent)
-      if (successor !== undefined) {
-        handBack.push(successor)
-        continue
-      }
-      this.#dropYieldingTo(sent, now, () => this.#isBelieved(from, sent, voucher, now, enoughRoom))
+      if (this.#correct(from, sent, voucher, now)) continue
       if (map.covers(sent, expiredUpTo)) {
         handBack.push(
           ...this.#expiredDeletionOf(sent, expiredUpTo),

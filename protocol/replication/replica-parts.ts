@@ -107,7 +107,7 @@ export function createReplicaParts(init: ReplicaInit): ReplicaParts {
     exchange: new ContextExchange(common),
     disk: new DiskCheck({ ...common, epoch }),
   }
-  const corrections = new Corrections(self, map)
+  const corrections = new Corrections(common)
   const applier = new RecordApplier({
     ...common,
     ...history,

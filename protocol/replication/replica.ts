@@ -25,7 +25,6 @@ import type { Drafted, Proposed, ProposedWrite } from './client-writes.ts'
 import type { ConflictLog } from './conflicts/conflict-log.ts'
 import type { StatusPart } from './context/causal-context.ts'
 import type { DiskState } from './disk-check.ts'
-import type { SharedTime } from './future-records.ts'
 import type { DiskAnswer, Introduce, Replicate, ReplicationMessage } from './message.ts'
 import { sendReceipt } from './record-storage.ts'
 import { createReplicaParts, type ReplicaInit, type ReplicaParts } from './replica-parts.ts'
@@ -115,9 +114,9 @@ export class Replica {
   }
 
   /** Writes such records again, with the right time, so that others take them. */
-  rewriteFutureRecords(shared: SharedTime, now: Millis): void {
+  rewriteFutureRecords(now: Millis): void {
     const { futureRecords, gossip } = this.#parts
-    for (const record of futureRecords.rewrite(shared, now)) gossip.add(record, now)
+    for (const record of futureRecords.rewrite(now)) gossip.add(record, now)
   }
 
   /** How long the latest changes by others have taken to get here, the shortest first. */

@@ -2,7 +2,7 @@
  * Finds out what time it is. A member starts with the time of its machine, which may be wrong by seconds or by years,
  * and compares it with what its peers say. If most of them have another time, it follows them: forward by a leap of
  * its own `now`, as if it had slept, and back by writing for others in their time, because its own `now` never goes
- * back (see base/cluster-time.ts). It does not go back below its floor (time-floor.ts).
+ * back (see base/cluster-time.ts).
  *
  * Somebody may set the machine's clock later. That moves nobody, unless most members find their machines ahead of the
  * cluster's time for a minute: then all go forward together. So a site that started without NTP comes to the right
@@ -21,14 +21,13 @@ import { earliest } from '../base/deadline.ts'
 import { type MemberId, type Millis, millisOf, type Stamp } from '../base/id.ts'
 import { invariant } from '../base/invariant.ts'
 import { isMinority } from '../base/majority.ts'
-import type { EffectSink, StoreWrite } from '../contract/effect.ts'
+import type { EffectSink } from '../contract/effect.ts'
 import type { Ack } from '../membership/message.ts'
 import { type ClockReading, majorityOffset } from './majority-time.ts'
-import type { ClockMessage, FloorMessage } from './message.ts'
+import type { ClockMessage } from './message.ts'
 import { PeerClocks } from './peer-clocks.ts'
 import { ScheduleLag } from './schedule-lag.ts'
 import { Survey } from './survey.ts'
-import { type Sharing, TimeFloor, type TimeFloorInit } from './time-floor.ts'
 
 /**
  * Every member that can be reached is heard by then: a probe a second, and some for links that have to be made first.
@@ -47,18 +46,10 @@ const witnessesEnough = 4
 
 export interface TimekeeperInit {
   readonly self: MemberId
-  readonly journal: readonly StoreWrite[]
   /** Two members that are each right within half of this never refuse each other's records. */
   readonly maxClockDriftMs: Millis
   readonly isPresent: (member: MemberId) => boolean
   readonly present: () => readonly MemberId[]
-  readonly presentCount: () => number
-  /** The members that this one probes. */
-  readonly subjects: () => readonly MemberId[]
-  /** A joining node may not know the size of its cluster yet. */
-  readonly isJoining: () => boolean
-  /** False for releases before 0.3.0, which follow only the majority. */
-  readonly readsFloors: (member: MemberId) => boolean
   /** Its ack tells the member's time. */
   readonly probe: (member: MemberId, now: Millis, out: EffectSink) => void
   /** Whether no other member is known, not even a dead one. */
@@ -87,10 +78,9 @@ export class Timekeeper {
   readonly time = new ClusterTime()
   readonly #lag = new ScheduleLag()
   readonly #survey = new Survey()
-  readonly #init: Omit<TimekeeperInit, 'journal'>
+  readonly #init: TimekeeperInit
   readonly #toleranceMs: Millis
   readonly #peers: PeerClocks
-  readonly #floor: TimeFloor
   /** What is added to the driver's clock. */
   #leapMs: Millis = 0
   /** What is added besides from the next step on. */
@@ -111,41 +101,10 @@ export class Timekeeper {
   /** An earlier life or another member has had our time. That of a new node may be wrong by any amount. */
   #wasShared = false
 
-  constructor({ journal, ...init }: TimekeeperInit) {
+  constructor(init: TimekeeperInit) {
     this.#init = init
     this.#toleranceMs = Math.floor(init.maxClockDriftMs / 2)
     this.#peers = new PeerClocks(this.#toleranceMs)
-    const { presentCount, isJoining, subjects, expected, shutDown } = init
-    const floorInit: TimeFloorInit = {
-      toleranceMs: this.#toleranceMs,
-      presentCount,
-      clusterSize: () => Math.max(presentCount(), expected().length + shutDown().length),
-      // A restarted node counts members as present until it has probed them.
-      knowsCluster: () => !isJoining() && subjects().every((member) => this.agreesWith(member)),
-    }
-    this.#floor = new TimeFloor(floorInit, journal)
-  }
-
-  get sharedTime(): Pick<TimeFloor, 'sharedMs' | 'confirmedUpTo'> {
-    return this.#floor
-  }
-
-  /** Call it in each step that settles, once the time is known. */
-  confirm(now: Millis): void {
-    this.#floor.confirm(this.steadyTime(now))
-  }
-
-  /** Returns what has to be written together with this step's records. */
-  takeWrites(now: Millis): StoreWrite[] {
-    this.#floor.raise(Math.floor(this.time.at(now)), () => this.#sharing(now), this.steadyTime(now))
-    return this.#floor.takeWrites()
-  }
-
-  #sharing(now: Millis): Sharing {
-    const peers = this.#agreeing(now)
-    if (peers.length === 0) return 'alone'
-    const aheadMs = [this.machineAheadMs, ...peers.map(this.#init.machineAheadOf)]
-    return aheadMs.filter((ms) => ms >= 0).length >= 2 ? 'on-two-machines' : 'shared'
   }
 
   /** Begins a step: the core's `now` for the driver's. */
@@ -175,8 +134,7 @@ export class Timekeeper {
     this.#hasStarted = true
     this.#since = now
     this.#toldAheadMs = toldAheadMs
-    this.#floor.start(now)
-    if (lastMs === undefined) return this.#floor.unconfirm(this.steadyTime(now))
+    if (lastMs === undefined) return
     this.#wasShared = true
     this.#doubtedUntil = now + aloneMs
     const isBehind = lastMs > now + this.#init.maxClockDriftMs
@@ -258,18 +216,14 @@ export class Timekeeper {
   hasSurelyPassed(until: Millis, keepMs: Millis, now: Millis): boolean {
     if (now < until) return false
     if (now - this.#since >= keepMs) return true
-    const { self, expected, shutDown, machineAheadOf } = this.#init
-    const agreeing = this.#agreeing(now)
+    const { self, isPresent, expected, shutDown, machineAheadOf } = this.#init
+    const agreeing = this.#peers
+      .readings(isPresent, now)
+      .map(({ member }) => member)
+      .filter((member) => this.agreesWith(member))
     const witnesses = [self, ...agreeing].filter((member) => now + machineAheadOf(member) >= until)
     if (witnesses.length >= witnessesEnough) return true
     return !isMinority(witnesses.length, expected().length + shutDown().length)
-  }
-
-  #agreeing(now: Millis): MemberId[] {
-    return this.#peers
-      .readings(this.#init.isPresent, now)
-      .map(({ member }) => member)
-      .filter((member) => this.agreesWith(member))
   }
 
   /** Whether a time that somebody tells now is about ours. */
@@ -290,11 +244,7 @@ export class Timekeeper {
     this.#peers.hear(from, millisOf(exchange.clock), askedAt, now)
     const differs = this.#peers.differs(from, this.time.offsetMs)
     if (this.agreesWith(from)) this.#wasShared = true
-    if (differs) this.#floor.onDisagreement(this.steadyTime(now))
-    if (differs && this.#peers.isToBeTold(from, now)) {
-      this.#tellAge(from, false, now, out)
-      if (this.#isBelowFloor(millisOf(exchange.clock))) this.#tellFloor(from, false, out)
-    }
+    if (differs && this.#peers.isToBeTold(from, now)) this.#tellAge(from, false, now, out)
     const isUnchanged = (differs || this.isDoubted) && this.#compare(now) === 'unchanged'
     if (isUnchanged) this.#askOthers(now, out)
   }
@@ -310,19 +260,6 @@ export class Timekeeper {
     this.#peers.noteAge(from, ageMs, now)
     if (!isReply) this.#tellAge(from, true, now, out)
     this.#compare(now)
-  }
-
-  onFloor(from: MemberId, message: FloorMessage, now: Millis, out: EffectSink): void {
-    const isAccepted = this.#floor.merge(message, this.time.at(now), this.steadyTime(now))
-    if (!isAccepted) this.#tellFloor(from, true, out)
-    if (this.#nextLeapMs === 0 && this.#isBelowFloor(this.time.at(now)))
-      this.#follow(this.#floor.ms - now, now)
-    else this.#compare(now)
-  }
-
-  /** An older agent would stay behind, so floors do not count while one is present. */
-  #isBelowFloor(timeMs: Millis): boolean {
-    return this.#floor.excludes(timeMs) && this.#init.present().every(this.#init.readsFloors)
   }
 
   /** The machine's clock was set, or has gone at another speed than the driver's. */
@@ -405,35 +342,19 @@ export class Timekeeper {
     const own: ClockReading = { member: self, offsetMs, ageMs: now - this.#since }
     const others = this.#peers.readings(isPresent, now)
     if (others.length === 0) return 'undecided'
-    const majority = majorityOffset(own, others, this.#toleranceMs)
-    if (majority === undefined) return 'undecided'
-    const isBelowFloor = this.#isBelowFloor(now + majority)
-    // The peers will follow the floor, or reject it.
-    if (isBelowFloor && this.isDoubted) return 'undecided'
-    const right = isBelowFloor ? this.#floorOffset(now) : majority
+    const right = majorityOffset(own, others, this.#toleranceMs)
+    if (right === undefined) return 'undecided'
     if (right === offsetMs && !this.isDoubted) return 'unchanged'
-    this.#follow(right, now)
-    return 'settled'
-  }
-
-  /** The offset of the floor, or our own if that is near it. */
-  #floorOffset(now: Millis): Millis {
-    const { offsetMs } = this.time
-    const floorOffsetMs = this.#floor.ms - now
-    return Math.abs(floorOffsetMs - offsetMs) <= this.#toleranceMs ? offsetMs : floorOffsetMs
-  }
-
-  #follow(offsetMs: Millis, now: Millis): void {
     // After a restart, the lag that is remembered is that behind the others' time.
-    if (!this.isDoubted) this.#lag.correct(offsetMs - this.time.offsetMs)
-    this.#settleOn(offsetMs, now)
+    if (!this.isDoubted) this.#lag.correct(right - offsetMs)
+    this.#settleOn(right, now)
+    return 'settled'
   }
 
   /** The cluster's time is `now` and this offset. */
   #settleOn(offsetMs: Millis, now: Millis): void {
     if (this.#wasShared && !this.isDoubted) this.#noteSkipped(this.time.at(now), now + offsetMs)
     this.#doubtedUntil = undefined
-    this.#floor.unconfirm(this.steadyTime(now))
     this.#hasMoved = true
     if (offsetMs !== this.time.offsetMs) this.#since = now
     this.time.offsetMs = offsetMs
@@ -456,10 +377,6 @@ export class Timekeeper {
     this.#machines = undefined
     this.#peers.leap(byMs)
     this.#lag.leap(byMs)
-  }
-
-  #tellFloor(to: MemberId, isRejection: boolean, out: EffectSink): void {
-    out.push({ type: 'send', to, message: this.#floor.message(isRejection) })
   }
 
   #tellAge(to: MemberId, isReply: boolean, now: Millis, out: EffectSink): void {

@@ -117,7 +117,6 @@ function markOfMessage(message: Message): number {
     case 'context-answer':
     case 'disk-ask':
     case 'disk-answer':
-    case 'time-floor':
       return kind
     case 'load-report':
       return chain(kind, message.loads.length)

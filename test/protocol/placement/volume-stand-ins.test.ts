@@ -7,31 +7,26 @@ const standIns = suite('protocol/placement/volume-stand-ins')
 const second = 1000
 const disk = { disk: 1000 }
 
-/** The minority restarts behind a network partition, with clocks that are ahead. */
-function separate(agents, minority) {
-  const others = agents.members().filter((member) => !minority.includes(member))
-  agents.network.partition([...minority], others)
-  for (const member of minority) agents.powerOff(member)
-  for (const member of minority) agents.start(member, disk, 900 * second)
-  agents.advance(60 * second)
-}
-
-function heal(agents) {
-  agents.network.healAll()
-  agents.advance(120 * second)
-}
-
-function afterStepBack(id) {
+/** `c`, `d` and `e` outvote the other node. They are new, or return with the time of their journals. */
+function afterStepBack(id, areNew) {
   const agents = new Agents({ isQuiet: true })
-  for (const member of 'abcde') agents.start(member, disk)
+  for (const member of areNew ? 'ab' : 'abcde') agents.start(member, disk)
   agents.advance(30 * second)
-  separate(agents, 'ab')
-  submit(agents, 'a', id, 1)
+  if (!areNew) {
+    for (const member of 'cde') agents.powerOff(member)
+    agents.advance(600 * second)
+  }
+  agents.submit('a', { id, volumes: [{ name: 'data', size: 1 }] })
+  agents.advance(30 * second)
   const holder = agents.starts[0].at
   const [volume] = agents.core(holder).view().volumes()
   agents.powerOff(holder)
   agents.advance(10 * second)
-  heal(agents)
+  for (const member of 'cde') {
+    if (areNew) agents.joining.add(member)
+    agents.start(member, disk, -900 * second)
+  }
+  agents.advance(120 * second)
   return { agents, holder, volume: volume.id }
 }
 
@@ -51,37 +46,21 @@ const standInAt = (agents, member, holder, volume) =>
   agents.core(member).view().record(`volume-stand-in/${holder}/${volume}`)?.body ?? undefined
 
 for (const id of ['db', 'db2'])
-  standIns(`${id} waits for its volume`, () => {
-    const { agents, holder, volume } = afterStepBack(id)
-    assert.equal(agents.tasks(), [])
-    assert.equal(volumesAt(agents, 'c'), [volume])
-    assert.ok(standInAt(agents, 'c', holder, volume))
-    agents.start(holder, disk)
-    agents.advance(60 * second)
-    assert.equal(agents.tasks(), [`${id}.0@${holder}`])
-    assert.equal(volumesAt(agents, 'c'), [volume])
-    assert.is(agents.starts.length, 2)
-  })
-
-standIns('new nodes with earlier clocks finish joining, and wait for the volume', () => {
-  const agents = new Agents({ isQuiet: true })
-  for (const member of 'ab') agents.start(member, disk)
-  agents.advance(30 * second)
-  submit(agents, 'a', 'db', 1)
-  const [{ member: holder, id: volume }] = agents.core('a').view().volumes()
-  agents.powerOff(holder)
-  agents.advance(10 * second)
-  for (const member of 'cde') {
-    agents.joining.add(member)
-    agents.start(member, disk, -900 * second)
-  }
-  agents.advance(120 * second)
-  assert.equal([agents.tasks(), volumesAt(agents, 'c')], [[], [volume]])
-  for (const each of 'cde') assert.not.ok(agents.core(each).view().nodeBody(each).isJoining)
-})
+  for (const areNew of [true, false])
+    standIns(`${id} waits for its volume if ${areNew ? 'new' : 'old'} nodes are behind`, () => {
+      const { agents, holder, volume } = afterStepBack(id, areNew)
+      assert.equal(agents.tasks(), [])
+      assert.equal(volumesAt(agents, 'c'), [volume])
+      for (const each of 'cde') assert.not.ok(agents.core(each).view().nodeBody(each).isJoining)
+      agents.start(holder, disk)
+      agents.advance(60 * second)
+      assert.equal(agents.tasks(), [`${id}.0@${holder}`])
+      assert.equal(volumesAt(agents, 'c'), [volume])
+      assert.is(agents.starts.length, 2)
+    })
 
 standIns('an operator can delete the volume, and its node then removes the stand-in', () => {
-  const { agents, holder, volume } = afterStepBack('db')
+  const { agents, holder, volume } = afterStepBack('db', false)
   assert.ok(standInAt(agents, 'c', holder, volume))
   agents.ask('c', { type: 'delete-volume', member: holder, volume, isForced: true, copies: 1 })
   agents.advance(60 * second)
@@ -102,15 +81,16 @@ standIns('a volume that was given to another job counts for that job', () => {
   const [{ member, id: volume }] = agents.core('a').view().volumes()
   for (const each of 'cde') agents.start(each, disk)
   agents.advance(20 * second)
-  separate(agents, 'ab')
+  for (const each of 'cde') agents.powerOff(each)
+  agents.advance(200 * second)
   submit(agents, 'a', 'db', 0)
   agents.ask('a', { type: 'give-volume', member, volume, job: 'two', copies: 1 })
   agents.advance(3 * second)
   submit(agents, 'a', 'two', 1)
   agents.powerOff(member)
   agents.advance(10 * second)
-  heal(agents)
-  assert.ok(standInAt(agents, 'c', member, volume))
+  for (const each of 'cde') agents.start(each, disk, -900 * second)
+  agents.advance(90 * second)
   assert.equal(agents.tasks(), [])
 })
 
@@ -118,7 +98,8 @@ standIns('a node with an old record does not bring a removed volume back', () =>
   const agents = new Agents({ isQuiet: true })
   for (const member of 'abcdefg') agents.start(member, disk)
   agents.advance(20 * second)
-  separate(agents, 'abc')
+  for (const member of 'defg') agents.powerOff(member)
+  agents.advance(600 * second)
   submit(agents, 'a', 'db', 1)
   const [{ member, id: volume }] = agents.core('a').view().volumes()
   const [other, stale] = [...'abc'].filter((each) => each !== member)
@@ -127,7 +108,8 @@ standIns('a node with an old record does not bring a removed volume back', () =>
   agents.ask(other, { type: 'delete-volume', member, volume, copies: 1 })
   agents.advance(20 * second)
   agents.powerOff(member)
-  heal(agents)
+  for (const each of 'defg') agents.start(each, disk, -900 * second)
+  agents.advance(90 * second)
   agents.start(stale, disk)
   agents.advance(60 * second)
   assert.equal(volumesAt(agents, 'd'), [])

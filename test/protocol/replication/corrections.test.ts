@@ -42,10 +42,14 @@ function restart(agents, members, clockMs) {
 function run(story) {
   const { kind, values, holder, isOff, pairMs, quorumMs, awayMs, returnMs, restartsAll } = story
   const { command, read } = objects[kind]
-  const agents = new Agents({ isQuiet: true, startMs: 1_800_000_000_000, seed: story.seed })
-  const write = (member, value) => {
+  const { seed = 1, config, overwrites = 0 } = story
+  const random = new Random(seed)
+  let isLossy = false
+  const isLost = () => isLossy && random.chance(1, 4)
+  const agents = new Agents({ isQuiet: true, startMs: 1_800_000_000_000, seed, config, isLost })
+  const write = (member, value, copies = 2) => {
     if (value === undefined) return
-    agents.ask(member, { ...command(value), copies: 2 })
+    agents.ask(member, { ...command(value), copies })
     agents.advance(2 * second)
     assert.ok(agents.replies.at(-1).reply.ok, JSON.stringify(story))
   }
@@ -58,19 +62,26 @@ function run(story) {
   agents.advance(story.steadyMs)
   write('a', values[1])
   if (isOff) agents.powerOff(holder)
+  const other = holder === 'a' ? 'b' : 'a'
+  if (overwrites > 0) agents.network.cut('a', 'b')
+  for (let left = overwrites; left > 0; left--) write(other, `overwrite${left}`, 1)
   if (quorumMs !== 0) restart(agents, 'cde', quorumMs)
   agents.advance(30 * second)
   agents.network.healAll()
   agents.network.partition([holder], [...'abcde'.replace(holder, '')])
   agents.advance(30 * second)
-  assert.is(read(agents.core('c').view()), values[1], JSON.stringify(story))
+  const between = overwrites > 0 ? 'overwrite1' : values[1]
+  assert.is(read(agents.core('c').view()), between, JSON.stringify(story))
   write('c', values[2])
   if (restartsAll) restart(agents, 'abcde'.replace(holder, ''), quorumMs)
   agents.advance(awayMs)
+  isLossy = story.isLossy
   if (isOff) agents.start(holder, {}, returnMs)
   agents.network.healAll()
+  agents.advance(20 * second)
+  isLossy = false
   agents.advance(45 * second)
-  const last = values.findLast((value) => value !== undefined)
+  const last = values[2] === undefined ? between : values[2]
   for (const member of 'abcde')
     assert.is(read(agents.core(member).view()), last, `${member} in ${JSON.stringify(story)}`)
   assert.ok(agents.areEqual(), JSON.stringify(story))
@@ -91,6 +102,21 @@ for (const kind of Object.keys(objects))
   corrections(`the original of a ${kind} does not replace a later write`, () =>
     run({ ...usual, kind }),
   )
+
+corrections('an original does not return after the tombstone of its key has expired', () => {
+  const config = { tombstoneTtlMs: 300 * second }
+  run({ ...usual, kind: 'secret', values: ['old', 'first', null], config, awayMs: 700 * second })
+})
+
+corrections('a version that was replaced in the wrong time does not return', () => {
+  for (const awayMs of [3 * second, errorMs])
+    run({ ...usual, kind: 'secret', overwrites: 3, awayMs })
+})
+
+corrections('a secret survives if a second copy arrives before its correction', () => {
+  for (const seed of seedsOf(1, 8))
+    run({ ...usual, kind: 'secret', awayMs: 3 * second, isLossy: true, seed })
+})
 
 corrections('the last acknowledged write wins, whoever returns when', () => {
   for (const seed of seedsOf(1, 12)) {
@@ -115,6 +141,8 @@ corrections('the last acknowledged write wins, whoever returns when', () => {
       pairMs,
       quorumMs,
       steadyMs: random.pick([3, 30]) * second,
+      overwrites: random.pick([0, 0, 1, 3]),
+      isLossy: random.chance(1, 2),
       restartsAll: random.chance(1, 3),
       awayMs: random.pick([3, 100, 250]) * second,
       returnMs: random.pick([0, errorMs, -errorMs]),

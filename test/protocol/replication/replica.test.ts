@@ -302,7 +302,7 @@ test('an own record from before the time went back does not win against a newer 
   replica.writeOwn(key, { name: 'old', awayUntil: null }, later)
   const early = replica.takeBatch(later)
   peer.joinRecords('m1', early, later)
-  replica.rewriteFutureRecords({ sharedMs: 0 }, now)
+  replica.rewriteFutureRecords(now)
   replica.writeOwn(key, newer, now)
   replica.joinRecords('m2', early, later)
   assert.equal(replica.value(key), newer)
@@ -351,7 +351,7 @@ test('future records that exceed the share are left to their authors, if those a
     const record = makeRecord({ ...largeWrite(author), author, counter: 1, stamp: stampAt(later) })
     replica.joinRecords(author, [record], later)
   }
-  replica.rewriteFutureRecords({ sharedMs: 0 }, now)
+  replica.rewriteFutureRecords(now)
   assert.equal(replica.keys('variable/'), ['variable/absent'])
 })
 
