@@ -30,6 +30,13 @@ interface Rule extends Correction {
   readonly counters: Counters
 }
 
+/** An obsolete record must not push out a value if its correction is in the same message. */
+export function correctionsFirst(records: readonly ReplicaRecord[]): readonly ReplicaRecord[] {
+  const isCorrection = ({ key }: ReplicaRecord): boolean => kinds.corrections.isKindOf(key)
+  if (!records.some(isCorrection)) return records
+  return records.toSorted((a, b) => Number(isCorrection(b)) - Number(isCorrection(a)))
+}
+
 export class Corrections {
   readonly #init: CorrectionsInit
   /** By key. The earliest copy comes first. */

@@ -19,7 +19,7 @@ import type { ContextExchange } from './context/context-exchange.ts'
 import type { Notices } from './context/notices.ts'
 import type { Proofs } from './context/proofs.ts'
 import { readsContext } from './context/support.ts'
-import type { Corrections } from './corrections.ts'
+import { type Corrections, correctionsFirst } from './corrections.ts'
 import type { DiskCheck } from './disk-check.ts'
 import type { GossipQueue } from './gossip-queue.ts'
 import { journaledRecords } from './journaled-records.ts'
@@ -213,7 +213,7 @@ export class RecordApplier {
       joined.push(record)
       handBack.push(...this.#earlierLifeOf(record, expiredUpTo))
     }
-    for (const sent of records) {
+    for (const sent of correctionsFirst(records)) {
       if (sent.author === self && disk.isEvidence(sent) && this.#isBelieved(from, sent, null, now))
         disk.onRolledBack(now)
       if (this.#correct(from, sent, voucher, now)) continue

@@ -113,8 +113,8 @@ corrections('a version that was replaced in the wrong time does not return', () 
     run({ ...usual, kind: 'secret', overwrites: 3, awayMs })
 })
 
-corrections('a secret survives if a second copy arrives before its correction', () => {
-  for (const seed of seedsOf(1, 8))
+corrections('a second copy does not replace a secret while messages are lost', () => {
+  for (const seed of seedsOf(74, 81))
     run({ ...usual, kind: 'secret', awayMs: 3 * second, isLossy: true, seed })
 })
 
