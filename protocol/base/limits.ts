@@ -175,7 +175,7 @@ export const limits = {
   correctionRecords: 128,
   /** 64 × 560 B = 35 KiB. */
   correctionsPerRecord: 64,
-  /** 256 × 80 B = 20 KiB. */
+  /** 256 × 100 B = 25 KiB. */
   correctedAuthors: 256,
   /** Conflict records that a member writes at once. The next round follows a second later. */
   conflictsPerRound: 64,

@@ -18,8 +18,8 @@ const correctionSchema = object({
 export const correctionsSchema = object(
   {
     writes: list(correctionSchema, limits.correctionsPerRecord),
-    /** For each author, the last counter that it is known to have used in the wrong time. */
-    counters: dictionary(natural, limits.correctedAuthors),
+    /** For each author, the counters that it has used in the wrong time. A node on an old disk uses lower ones. */
+    counters: dictionary(object({ from: natural, to: natural }), limits.correctedAuthors),
   },
   { keepUnknown: true },
 )

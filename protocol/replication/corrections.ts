@@ -15,7 +15,7 @@ import { isNodeStatus, kinds } from '../records/kinds.ts'
 import { type CausalContext, secondOf } from './context/causal-context.ts'
 import { authorHash } from './context/range.ts'
 import { readsContext } from './context/support.ts'
-import { isSameDot, type ReplicaRecord, type Stamped } from './store/record.ts'
+import { type Dot, isSameDot, type ReplicaRecord, type Stamped } from './store/record.ts'
 import type { RecordMap } from './store/record-map.ts'
 
 export interface CorrectionsInit {
@@ -65,9 +65,7 @@ export class Corrections {
     const source = rules.find(({ copy }) => isSameDot(copy, record))?.original ?? record
     return rules.find(
       ({ original, copy, counters }) =>
-        record.stamp > copy.stamp &&
-        source.stamp <= original.stamp &&
-        source.counter <= (counters[source.author] ?? 0),
+        record.stamp > copy.stamp && source.stamp <= original.stamp && includes(counters, source),
     )?.copy
   }
 
@@ -124,17 +122,23 @@ export class Corrections {
     dropped: readonly ReplicaRecord[],
     latest: Stamp,
   ): Counters {
-    const counters = new Map<MemberId, number>()
-    const note = (author: MemberId, counter: number): void => {
-      counters.set(author, Math.max(counter, counters.get(author) ?? 0))
+    const counters = new Map<MemberId, Counters[string]>()
+    const note = (author: MemberId, from: number, to = from): void => {
+      const held = counters.get(author) ?? { from, to }
+      counters.set(author, { from: Math.min(from, held.from), to: Math.max(to, held.to) })
     }
     for (const { key, author, counter, replaces } of dropped) {
       if (!isNodeStatus(key)) note(author, counter)
       if (replaces !== null) note(replaces.author, replaces.counter)
     }
     const byHash = new Map(members.map((member) => [authorHash(member), member]))
-    for (const { author, to, until } of this.#init.context.slice(undefined, Infinity))
-      if (until >= secondOf(latest) && byHash.has(author)) note(byHash.get(author)!, to)
+    for (const { author, from, to, until } of this.#init.context.slice(undefined, Infinity))
+      if (until >= secondOf(latest) && byHash.has(author)) note(byHash.get(author)!, from, to)
     return Object.fromEntries([...counters].slice(0, limits.correctedAuthors))
   }
+}
+
+function includes(counters: Counters, { author, counter }: Dot): boolean {
+  const range = counters[author]
+  return range !== undefined && range.from <= counter && counter <= range.to
 }

@@ -177,6 +177,7 @@ const long = [
   'protocol/plan',
   'protocol/rebalance/moves',
   'protocol/repeating',
+  'protocol/replication/corrections',
   'protocol/replication/gossip-queue',
   'protocol/replication/sync/anti-entropy',
   'protocol/runs',

@@ -118,6 +118,35 @@ corrections('a second copy does not replace a secret while messages are lost', (
     run({ ...usual, kind: 'secret', awayMs: 3 * second, isLossy: true, seed })
 })
 
+corrections('a correction does not cover the writes of a node that runs from an old disk', () => {
+  const agents = new Agents({ isQuiet: true, startMs: 1_800_000_000_000 })
+  const write = (member, value) => {
+    agents.ask(member, { ...objects.variable.command(value), copies: 2 })
+    agents.advance(5 * second)
+  }
+  for (const member of 'abcde') agents.start(member)
+  agents.advance(15 * second)
+  const restore = agents.copyDisk('a')
+  for (let life = 0; life < 2; life++) {
+    restart(agents, 'a', 0)
+    agents.advance(15 * second)
+  }
+  agents.network.partition([...'ab'], [...'cde'])
+  restart(agents, 'ab', 100 * errorMs)
+  agents.advance(30 * second)
+  write('a', 'first')
+  agents.powerOff('a')
+  agents.network.healAll()
+  agents.advance(30 * second)
+  restore()
+  agents.start('a', {}, 0)
+  agents.advance(30 * second)
+  write('a', 'second')
+  agents.advance(30 * second)
+  for (const member of 'abcde')
+    assert.is(objects.variable.read(agents.core(member).view()), 'second', member)
+})
+
 corrections('the last acknowledged write wins, whoever returns when', () => {
   for (const seed of seedsOf(1, 12)) {
     const random = new Random(seed)
